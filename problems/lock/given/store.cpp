@@ -11,11 +11,16 @@ namespace dsys::lock {
 namespace {
 
 constexpr Seconds ttl_max = Seconds{365} * 24 * 3600;  // etcd's is longer; no run is
-constexpr auto lease_not_found = "requested lease not found";
 
-bool contains(const KeyRange& range, const std::string& key) {
-  if (range.range_end.empty()) return key == range.key;
-  return key >= range.key && key < range.range_end;
+// etcd refuses a transaction with such a list, even if it is the other one that would be done.
+bool changes_a_key_twice(const std::vector<RequestOp>& operations) {
+  for (const RequestOp& put : operations) {
+    if (put.request != RequestKind::put) continue;
+    for (const RequestOp& other : operations) {
+      if (&other != &put && other.changes(put.key)) return true;
+    }
+  }
+  return false;
 }
 
 bool compare_values(CompareResult result, const auto& left, const auto& right) {
@@ -147,6 +152,10 @@ void Store::handle(LockContext& context, NodeId from, const DeleteRangeRequest& 
 }
 
 void Store::handle(LockContext& context, NodeId from, const TxnRequest& message) {
+  if (changes_a_key_twice(message.success) || changes_a_key_twice(message.failure)) {
+    return context.send(
+        from, TxnResponse{.call = message.call, .revision = revision, .error = duplicate_key});
+  }
   const bool succeeded = std::all_of(message.compare.begin(), message.compare.end(),
                                      [&](const Compare& one) { return holds(one); });
   const auto responses = carry_out(context, from, succeeded ? message.success : message.failure);
@@ -161,7 +170,9 @@ void Store::handle(LockContext& context, NodeId from, const TxnRequest& message)
 
 void Store::handle(LockContext& context, NodeId from, const WatchCreateRequest& message) {
   handle(context, from, WatchCancelRequest{message.watch_id});
-  if (message.start_revision != 0 && message.start_revision <= compact_revision) {
+  context.send(from,
+               WatchResponse{.watch_id = message.watch_id, .revision = revision, .created = true});
+  if (message.start_revision != 0 && message.start_revision < compact_revision) {
     return context.send(from, WatchResponse{.watch_id = message.watch_id,
                                             .revision = revision,
                                             .canceled = true,
@@ -169,8 +180,6 @@ void Store::handle(LockContext& context, NodeId from, const WatchCreateRequest& 
   }
   const Revision start = message.start_revision == 0 ? revision + 1 : message.start_revision;
   watches.push_back({from, message.watch_id, message.key, message.range_end, start});
-  context.send(from,
-               WatchResponse{.watch_id = message.watch_id, .revision = revision, .created = true});
   tell_watcher(context, watches.back());
 }
 
@@ -186,7 +195,7 @@ void Store::handle(LockContext& context, NodeId /*from*/, const CompactionReques
   forget_changes(message.revision);
   context.write(StoredCompaction{message.revision});
   context.sync();
-  context.note("forgets what changed up to revision {}", compact_revision);
+  context.note("forgets what changed before revision {}", compact_revision);
 }
 
 // --- Changes ---
@@ -212,9 +221,8 @@ std::optional<std::vector<ResponseOp>> Store::carry_out(LockContext& context, No
     if (operation.request == RequestKind::put) {
       put(context, operation, change);
     } else if (operation.request == RequestKind::delete_range) {
-      const KeyRange range{operation.key, operation.range_end};
       response.deleted =
-          remove(context, change, [&](const KeyValue& kv) { return contains(range, kv.key); });
+          remove(context, change, [&](const KeyValue& kv) { return operation.changes(kv.key); });
     } else {
       response.kvs = find(operation);
     }
@@ -288,7 +296,7 @@ void Store::tell_watcher(LockContext& context, Watch& watch) const {
   WatchResponse news{.watch_id = watch.watch_id, .revision = revision};
   for (const WatchEvent& change : changes) {
     const bool is_new = change.kv.mod_revision >= watch.next_revision;
-    if (is_new && contains({watch.key, watch.range_end}, change.kv.key)) {
+    if (is_new && is_in_range(change.kv.key, watch.key, watch.range_end)) {
       news.events.push_back(change);
     }
   }
@@ -298,7 +306,7 @@ void Store::tell_watcher(LockContext& context, Watch& watch) const {
 
 void Store::forget_changes(Revision until) {
   compact_revision = until;
-  std::erase_if(changes, [&](const WatchEvent& one) { return one.kv.mod_revision <= until; });
+  std::erase_if(changes, [&](const WatchEvent& one) { return one.kv.mod_revision < until; });
 }
 
 // --- Questions ---
@@ -315,7 +323,7 @@ bool Store::holds(const Compare& compare) const {
     case CompareTarget::mod:
       return compare_values(compare.result, kv.mod_revision, compare.mod_revision);
     case CompareTarget::value:
-      return compare_values(compare.result, kv.value, compare.value);
+      return found != keys.end() && compare_values(compare.result, kv.value, compare.value);
     case CompareTarget::lease:
       return compare_values(compare.result, kv.lease, compare.lease);
   }
@@ -327,9 +335,9 @@ std::vector<KeyValue> Store::find(const RequestOp& range) const {
   for (const auto& [key, kv] : keys) {
     const bool is_old_enough =
         range.max_create_revision == 0 || kv.create_revision <= range.max_create_revision;
-    if (is_old_enough && contains({range.key, range.range_end}, key)) found.push_back(kv);
+    if (is_old_enough && is_in_range(key, range.key, range.range_end)) found.push_back(kv);
   }
-  if (range.sort_order != SortOrder::none) {
+  if (range.sort_order != SortOrder::none || range.sort_target != SortTarget::key) {
     const bool descends = range.sort_order == SortOrder::descend;
     std::stable_sort(found.begin(), found.end(), [&](const KeyValue& left, const KeyValue& right) {
       return descends ? sorts_before(range.sort_target, right, left)

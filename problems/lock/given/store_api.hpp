@@ -19,6 +19,10 @@ using LeaseId = std::int64_t;   // 0: none
 using Call = std::uint64_t;     // grows with each call of a client; a retry repeats it
 using Seconds = std::int64_t;   // etcd's TTLs are whole seconds
 
+// The errors that an answer may have.
+constexpr auto lease_not_found = "requested lease not found";
+constexpr auto duplicate_key = "duplicate key given in txn request";
+
 // --- What the store keeps ---
 
 struct KeyValue {
@@ -81,13 +85,20 @@ enum class SortTarget : std::uint8_t { key, version, create, mod, value };
 BOOST_DESCRIBE_ENUM(SortTarget, key, version, create, mod, value)
 
 // The keys from `key` up to but not including `range_end`; without one, `key` alone. All keys with
-// a prefix: `range_end` is the prefix with its last byte raised by one ("lock/" to "lock0").
+// a prefix: `range_end` is the prefix with its last byte raised by one ("lock/" to "lock0"). A zero
+// byte stands for no end.
+inline bool is_in_range(const std::string& one, const std::string& key,
+                        const std::string& range_end) {
+  if (range_end.empty()) return one == key;
+  return one >= key && (one < range_end || range_end == std::string(1, '\0'));
+}
+
 struct RangeRequest {
   Call call = 0;
   std::string key;
   std::string range_end;
-  std::int64_t limit = 0;  // 0: all
-  SortOrder sort_order = SortOrder::none;
+  std::int64_t limit = 0;                  // 0: all
+  SortOrder sort_order = SortOrder::none;  // which is ascending, too
   SortTarget sort_target = SortTarget::key;
   Revision max_create_revision = 0;  // only keys that were created no later; 0: all
 };
@@ -138,7 +149,8 @@ BOOST_DESCRIBE_ENUM(CompareTarget, version, create, mod, value, lease)
 enum class CompareResult : std::uint8_t { equal, greater, less, not_equal };
 BOOST_DESCRIBE_ENUM(CompareResult, equal, greater, less, not_equal)
 
-// Only the field of the target is looked at. A key that does not exist has 0 and "" everywhere.
+// Only the field of the target is looked at. A key that does not exist has 0 everywhere, and no
+// comparison of its value holds.
 struct Compare {
   std::string key;
   CompareTarget target = CompareTarget::create;
@@ -164,6 +176,11 @@ struct RequestOp {
   SortOrder sort_order = SortOrder::none;
   SortTarget sort_target = SortTarget::key;
   Revision max_create_revision = 0;
+
+  bool changes(const std::string& one) const {
+    if (request == RequestKind::put) return one == key;
+    return request == RequestKind::delete_range && is_in_range(one, key, range_end);
+  }
 };
 DSYS_DESCRIBE(RequestOp, request, key, range_end, value, lease, limit, sort_order, sort_target,
               max_create_revision)
@@ -187,7 +204,7 @@ struct TxnResponse {
   Revision revision = 0;  // what was put in it has this create_revision or mod_revision
   bool succeeded = false;
   std::vector<ResponseOp> responses;  // one for each operation done
-  std::string error;  // empty, or "requested lease not found": then nothing was done
+  std::string error;                  // empty, or one of the two: then nothing was done
 };
 DSYS_DESCRIBE(TxnResponse, call, revision, succeeded, responses, error)
 

@@ -62,7 +62,8 @@ Scenario kept_lease_scenario() {
           }};
 }
 
-// The watch of n2 looks back to before n1's key went, and the store has forgotten that.
+// The watch of n2 looks back to before n1's key went, and the store has forgotten that. It
+// keeps its latest change, so n1 makes one more.
 Scenario compaction_scenario() {
   return {.id = "LK-SC9.4",
           .name = "compaction",
@@ -72,11 +73,15 @@ Scenario compaction_scenario() {
           .nodes_min = 2,
           .length = 15s,
           .script = {"hold n2->s1 WatchCreateRequest",
-                     "when s1 emits KeyRemoved say n1's key is gone; now n2's watch arrives",
+                     "when s1 emits KeyRemoved say n1's key is gone, and n2's watch is under way",
+                     "when s1 emits KeyCreated say One change more; now n2's watch arrives",
                      "after 30ms release n2->s1"},
           .properties = safety_and(progress),
           .cast = [](const Players& implementation, unsigned nodes) {
-            return cast_with_compaction(implementation, clients(nodes, 100ms, {.work = 400ms}));
+            auto all = clients(nodes, 100ms, {.work = 400ms});
+            all[0].rounds = 2;
+            all[0].pause_between = 10ms;
+            return cast_with_compaction(implementation, all);
           }};
 }
 
