@@ -1,7 +1,7 @@
 # The layers, a library each, in the order in which they may include each other:
 #   core <- trace <- sim <- check <- search <- problem <- cli <- verdict
 #   core <- history <- verdict  core <- screen <- cli      trace <- bridge <- problem
-#   check <- study <- problem
+#   check <- study <- problem   core <- net <- live        cli <- live
 # scripts/check_rules holds the same rule against the include lines.
 #
 # In the release build: what a person waits for is no loop, and compiles in two thirds of the time. The
@@ -69,3 +69,5 @@ dsys_embed(${CMAKE_CURRENT_BINARY_DIR}/kit_files.cpp dsys::bridge
 dsys_layer(cli QUICKLY GENERATED ${CMAKE_CURRENT_BINARY_DIR}/kit_files.cpp
   LIBRARIES dsys_problem dsys_screen CLI11::CLI11)
 dsys_layer(verdict QUICKLY LIBRARIES dsys_history dsys_cli)
+dsys_layer(net QUICKLY LIBRARIES dsys_core)
+dsys_layer(live QUICKLY LIBRARIES dsys_net dsys_cli)

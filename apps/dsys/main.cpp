@@ -36,7 +36,7 @@ int main(int count, char** words) {
   make_ourselves_at_home();
   try {
     const std::vector<std::string> arguments(words + 1, words + count);
-    return dsys::cli::run_command_line(dsys::all_problems(), dsys::history_command(), arguments);
+    return dsys::cli::run_command_line(dsys::all_problems(), dsys::extras(), arguments);
   } catch (const std::exception& error) {
     (void)std::fprintf(stderr, "dsys: internal error: %s; please report this.\n", error.what());
     return dsys::cli::exit_internal;

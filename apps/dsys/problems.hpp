@@ -1,4 +1,4 @@
-// What this program has: the one table of the ten problems, and the judge of histories.
+// What this program has: the one table of the ten problems, and the commands beside them.
 #pragma once
 
 #include "common/cli/command_line.hpp"
@@ -10,7 +10,6 @@ namespace dsys {
 // In study order. Those that are not there yet have no problem behind them.
 std::vector<cli::PlannedProblem> all_problems();
 
-// Null where it was left out.
-cli::Command history_command();
+cli::Extras extras();
 
 }  // namespace dsys

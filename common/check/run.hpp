@@ -21,6 +21,18 @@ struct Outset {
   std::vector<std::string> drawn_faults;
 };
 
+// Where a run is played, if not in virtual time.
+class Stage {
+ public:
+  Stage() = default;
+  Stage(const Stage&) = delete;
+  Stage& operator=(const Stage&) = delete;
+  virtual ~Stage() = default;
+
+  virtual void recast(std::vector<sim::Participant>& cast) = 0;
+  virtual void play(sim::World& world, Duration length) = 0;  // which has not started yet
+};
+
 struct RunOptions {
   std::uint64_t seed = 1;
   std::optional<unsigned> nodes;
@@ -31,6 +43,7 @@ struct RunOptions {
   bool stop_when_broken = false;                     // end at the first violation
   bool finds_places = false;                         // where a fault could matter
   std::function<void(const Outset&)> on_outset{};    // called once all of this is found right
+  Stage* stage = nullptr;
 };
 
 // A program that plays a node could not go on, and the run ended.
@@ -51,6 +64,7 @@ struct RunResult {
   std::vector<Verdict> verdicts;
   std::optional<RunFailure> failure;
   Ending ending;
+  bool is_in_real_time = false;
   std::uint64_t events = 0;
   sim::WorldCounts counts;
   std::vector<std::string> drawn_faults;  // what `random` came to

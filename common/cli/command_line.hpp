@@ -11,8 +11,14 @@ namespace dsys::cli {
 // Takes the words after its own. Throws UsageError, or Answered.
 using Command = int (*)(Words words);
 
-// The words after the program's name; `history` is null where it was left out of the program. Gives
-// the exit status; complaints go to standard error, one line each.
-int run_command_line(std::span<const PlannedProblem> problems, Command history, Words words);
+// The commands that a build may leave out; they are null then.
+struct Extras {
+  Command history = nullptr;
+  int (*doctor)(bool json, Terminal& terminal) = nullptr;
+};
+
+// The words after the program's name. Gives the exit status; complaints go to standard error, one
+// line each.
+int run_command_line(std::span<const PlannedProblem> problems, const Extras& extras, Words words);
 
 }  // namespace dsys::cli

@@ -242,6 +242,11 @@ void print_grade(const Graded& all, const GradeOptions& options, Terminal& termi
     terminal.paragraph(fmt::format(
         "All stages are passed. Next: dsys {} quiz, which asks what an interviewer asks then.",
         all.problem->name));
+    if (all.problem->engine.empty()) return;
+    print_command("Now on the real one: ",
+                  fmt::format("dsys {} demo {} --engine {}", all.problem->name,
+                              program_words(options), all.problem->engine),
+                  terminal);
   }
 }
 

@@ -8,7 +8,7 @@
 
 namespace dsys::cli {
 
-int problem_command(const Problem& problem, Words words);
+int problem_command(const Problem& problem, const LiveVerbs* live, Words words);
 
 // About a verb, or faults; without a topic about the problem.
 int help_command(const Problem& problem, const Words& topic);

@@ -25,6 +25,8 @@ void print_command(std::string_view label, std::string_view command, Terminal& t
 // "1 node", "5 nodes".
 std::string counted(std::uint64_t count, std::string_view thing);
 
+trace::Detail detail_of(TraceForm form);
+
 // The notes and faults among the entries, each with time, node and sentence. What a node says over
 // and over is said once; a story of more lines than `lines_max` is shortened in the middle.
 void print_story(std::span<const trace::Entry> entries, std::size_t lines_max, Terminal& terminal);

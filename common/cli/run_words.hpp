@@ -10,6 +10,9 @@
 
 namespace dsys::cli {
 
+// How many runs are made at once, unless --jobs says otherwise.
+unsigned cores();
+
 // The options of a run, as given.
 struct RunWords {
   std::string seed = "1";
@@ -27,6 +30,24 @@ struct RunWords {
  private:
   std::vector<std::string> script_steps() const;
   Duration run_length() const;
+};
+
+// On which real system: --engine, --endpoints, and --metrics with a port.
+struct EngineWords {
+  EngineOptions options;
+
+  // Throws UsageError if the words name an engine, and the problem has none.
+  void add_to(CLI::App& app, const Problem& problem, const Words& words);
+
+  // Takes `--metrics PORT` out of the words: without a port it is a flag, which a scenario may
+  // follow.
+  void take_metrics_port(Words& words);
+
+  // Throws UsageError if the engines were left out of this program.
+  static const LiveVerbs& built_in(const LiveVerbs* verbs);
+
+  // For a verb that knows virtual time only: throws UsageError if the words name an engine.
+  static void refuse(const Problem& problem, const Words& words);
 };
 
 // Who plays the nodes: a folder with its dsys.json, --exec, --impl, or an alternative of the

@@ -56,6 +56,15 @@ constexpr std::string_view no_script = "none";
 // Throws UsageError if the scenario does not take that many nodes.
 void check_nodes(const ScenarioText& scenario, std::optional<unsigned> nodes);
 
+// The real system that a run is to be played on, in the user's words.
+struct EngineOptions {
+  std::string engine;        // etcd, etcd:3
+  std::string endpoints;     // of one that runs already
+  std::string metrics_port;  // where the run is scraped
+
+  bool are_given() const { return !engine.empty() || !endpoints.empty() || !metrics_port.empty(); }
+};
+
 struct DemoOptions {
   std::string scenario;  // empty: the problem's default
   std::string implementation = "reference";
@@ -64,6 +73,7 @@ struct DemoOptions {
   bool lanes = false;
   bool metrics = false;  // nothing but these
   bool json = false;
+  std::string more_json{};  // further members of the document, each with a comma behind it
 };
 int demo(const Problem& problem, DemoOptions options, Terminal& terminal);
 
@@ -99,12 +109,28 @@ int check_problem(const Problem& problem, const CheckOptions& options, Terminal&
 // What a problem has: scenarios, flaws, properties.
 int list_problem(const Problem& problem, bool json, Terminal& terminal);
 
+// The verbs of one problem on its real system; common/live has them.
+class LiveVerbs {
+ public:
+  LiveVerbs() = default;
+  LiveVerbs(const LiveVerbs&) = delete;
+  LiveVerbs& operator=(const LiveVerbs&) = delete;
+  virtual ~LiveVerbs() = default;
+
+  virtual bool has_scenario(std::string_view word) const = 0;  // also one that needs the system
+  virtual int demo(const EngineOptions& on, DemoOptions options, Terminal& terminal) const = 0;
+  virtual int break_flaw(const EngineOptions& on, const BreakOptions& options,
+                         Terminal& terminal) const = 0;
+  virtual int list(const EngineOptions& on, bool json, Terminal& terminal) const = 0;
+};
+
 struct PlannedProblem {
   std::string_view name;
   std::string_view alias;
   std::string_view title;
   // Null: not in this program. The first call describes it, which takes a demo's time.
   const Problem& (*problem)() = nullptr;
+  const LiveVerbs* live = nullptr;  // null: it has no engine, or not in this program
 };
 int show_progress(std::span<const PlannedProblem> problems, bool json, Terminal& terminal);
 int list_problems(std::span<const PlannedProblem> problems, bool json, Terminal& terminal);

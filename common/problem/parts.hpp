@@ -70,6 +70,11 @@ Implementation implementation_of(const Parts& parts, std::string_view variant);
 // the reference's.
 Implementation beside_given_parts(const Parts& parts, const Implementation& program);
 
+// Who plays in the run that is asked for, and the ids of what is judged in it.
+Implementation implementation_of(const Parts& parts, const RunRequest& request);
+std::vector<std::string_view> judged_by(const Parts& parts, const sim::Scenario& scenario,
+                                        const RunRequest& request);
+
 // Fills in everything that follows from the parts, which must live as long.
 Problem describe(Problem problem, const Parts& parts);
 

@@ -158,7 +158,8 @@ struct Problem {
   std::string_view reading;                // README.md: the study reading, Markdown
   std::vector<std::string> configuration;  // what the task must say: one line each
   std::string_view default_scenario;
-  std::string_view role;  // what a learner's program plays: "server"
+  std::string_view role;      // what a learner's program plays: "server"
+  std::string_view engine{};  // the real system that it runs on, too: "etcd"; empty: none
   check::Patience patience;
   std::string_view alternatives_flag{};  // that names an alternative: --protocol
   // What such a program exchanges with the world: bridge::types_of_protocol without the types that

@@ -46,12 +46,14 @@ class Terminal {
   // Text without an end of line, seen at once: what is typed stands behind it.
   void prompt(std::string_view text);
 
+  // What has been said is seen at once, also through a pipe.
+  void flush();
+
   // Writes what is buffered. Throws UsageError if it does not fit on the disk.
   void finish();
 
  private:
   void wrap(std::string_view label, std::string_view text, unsigned width);
-  void flush();
 
   bool is_file_ = true;
   bool colour_ = false;

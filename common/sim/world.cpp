@@ -33,8 +33,7 @@ void World::start() {
 bool World::step() {
   if (queue_.empty() || exhausted()) return false;
   const Item item = queue_.pop();
-  if (item.at != now_) inputs_before_now_ = counts_.inputs;
-  now_ = item.at;
+  pass_to(item.at);
   dispatch(item);
   return true;
 }
@@ -43,6 +42,24 @@ void World::run_until(Time end) {
   while (!stopped_ && !queue_.empty() && queue_.next() <= end && step()) {
   }
   if (!stopped_ && !exhausted()) now_ = std::max(now_, end);
+}
+
+std::optional<Time> World::next() const {
+  return queue_.empty() ? std::nullopt : std::optional(queue_.next());
+}
+
+bool World::has_plans() const {
+  return in_flight_count_ > 0 ||
+         std::any_of(seats_.begin(), seats_.end(),
+                     [](const Seat& one) { return !one.timers.empty(); }) ||
+         std::any_of(scripts_.begin(), scripts_.end(),
+                     [](const Script& one) { return one.awaits_time; });
+}
+
+void World::pass_to(Time time) {
+  if (time <= now_) return;
+  inputs_before_now_ = counts_.inputs;
+  now_ = time;
 }
 
 void World::dispatch(const Item& item) {
@@ -119,6 +136,13 @@ void World::handle(Seat& seat, Handler&& handler) {
   handler(*seat.node, context);
   perform(seat, effects, 0);
   spare_effects_ = std::move(effects);
+}
+
+void World::happen_to(NodeId id, const std::function<void(Node&, AnyContext&)>& handler) {
+  Seat& seat = seats_[seat_index(id)];
+  if (seat.node == nullptr || !is_free(seat)) return;
+  handle(seat, handler);
+  --counts_.inputs;  // a storm is what the nodes make by themselves
 }
 
 void World::boot(Seat& seat, EventKind kind) {

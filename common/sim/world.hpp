@@ -86,6 +86,22 @@ class World {
   // Ends `run_until` after the present event; for observers that have seen enough.
   void stop() { stopped_ = true; }
 
+  // --- For whoever runs a world in real time ---
+
+  // When it has next something to do by itself.
+  std::optional<Time> next() const;
+  // Whether a timer runs, a message travels, or a script waits for its time.
+  bool has_plans() const;
+  // What was due before, and is taken only now, is late for the nodes too.
+  void pass_to(Time time);
+  // Something from outside the world happens to a node, unless that is down or paused.
+  void happen_to(NodeId id, const std::function<void(Node&, AnyContext&)>& handler);
+  bool is_paused(NodeId id) const { return seats_[seat_index(id)].paused; }
+  bool is_stopped() const { return stopped_; }
+  Roles& roles() { return roles_; }
+
+  // --- What has happened ---
+
   Time now() const { return now_; }
   const WorldCounts& counts() const { return counts_; }
   std::uint64_t events() const { return event_number_; }

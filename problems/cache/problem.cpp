@@ -48,6 +48,7 @@ const problem::Problem& problem() {
             "A row lives for 1s, and that there is none for 200ms; a lease is good for 200ms."},
        .default_scenario = "stale-set",
        .role = "server",
+       .engine = "redis",
        .patience = {.long_time = 600ms},
        .alternatives_flag = "--writes",
        .protocol = bridge::types_of_protocol<CacheProtocol, NextRequest, NextList, Reminder,

@@ -43,6 +43,7 @@ const problem::Problem& problem() {
             "it, and effects are in the store s1."},
        .default_scenario = "worker-dies",
        .role = "server",
+       .engine = "kafka",
        .patience = {.long_time = 600ms},
        .alternatives_flag = "--delivery",
        .protocol = bridge::types_of_protocol<

@@ -42,6 +42,7 @@ const problem::Problem& problem() {
             "registry r1, and call them. A registry that is tested alone is n1."},
        .default_scenario = "day",
        .role = "node",
+       .engine = "etcd",
        .patience = {.long_time = 1'500ms},
        // What only the given nodes exchange is left out.
        .protocol = bridge::types_of_protocol<ServiceProtocol, Booking, PhaseEnd, RenewInterval,

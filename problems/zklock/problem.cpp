@@ -29,6 +29,7 @@ const problem::Problem& problem() {
                          "Messages of a connection arrive in order. Clocks are off by up to 1%."},
        .default_scenario = "tour",
        .role = "client",
+       .engine = "zookeeper",
        .patience = {.long_time = 8s, .has_connections = true},
        // A client's: what the servers tell each other, and what they and the resource keep and
        // tell, is left out.

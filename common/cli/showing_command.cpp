@@ -1,0 +1,226 @@
+#include "common/cli/showing_command.hpp"
+
+#include "common/cli/exploration.hpp"
+#include "common/cli/run_words.hpp"
+#include "common/cli/saved_way.hpp"
+#include "common/core/error.hpp"
+
+#include <fmt/format.h>
+#include <CLI/CLI.hpp>
+
+#include <array>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace dsys::cli {
+namespace {
+
+TraceForm trace_form(const std::string& word) {
+  constexpr std::array<std::pair<std::string_view, TraceForm>, 5> forms{
+      {{"story", TraceForm::story},
+       {"messages", TraceForm::messages},
+       {"all", TraceForm::all},
+       {"json", TraceForm::json},
+       {"none", TraceForm::none}}};
+  for (const auto& [name, form] : forms) {
+    if (name == word) return form;
+  }
+  throw UsageError(
+      fmt::format("--trace {}: must be story, messages, all, json or none", in_quotes(word)));
+}
+
+void add_own_options(CLI::App& app, const OwnVerb& verb, OwnValues& values) {
+  for (const OwnOption& option : verb.options) {
+    const std::string flag(option.flag.substr(option.flag.starts_with("--") ? 2 : 0));
+    if (option.value.empty()) {
+      app.add_flag_callback(
+          std::string(option.flag), [&values, flag] { values[flag] = {"yes"}; },
+          std::string(option.help));
+      continue;
+    }
+    auto* const added =
+        app.add_option(std::string(option.flag), values[flag], std::string(option.help))
+            ->type_name(std::string(option.value))
+            ->type_size(1)
+            ->allow_extra_args(option.repeatable && !option.flag.starts_with("--"));
+    if (!option.repeatable) added->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
+  }
+}
+
+// Whether the command line has the word `demo`, or no verb at all.
+enum class DemoVerb : bool { implied, named };
+
+// Whether the problem's own demo is meant, and no run of a scenario.
+bool means_own_demo(const Problem& problem, DemoVerb verb, const DemoOptions& options,
+                    const OwnValues& own) {
+  const bool is_run = !options.scenario.empty() || !options.run.faults.empty() ||
+                      options.run.script || !options.run.absent.empty() || options.lanes ||
+                      options.metrics || options.form != TraceForm::story ||
+                      options.implementation != "reference";
+  for (const auto& [flag, values] : own) {
+    if (values.empty()) continue;
+    if (!is_run) return true;
+    throw UsageError(
+        fmt::format("--{}: is of `dsys {}` alone, without a scenario, faults or a "
+                    "program",
+                    flag, problem.name));
+  }
+  return problem.own_demo && !is_run && !(problem.demo_is_a_run && verb == DemoVerb::named);
+}
+
+// The command line of a demo, read.
+struct DemoWords {
+  CLI::App app;
+  RunWords run;
+  PlayerWords player;
+  EngineWords engine;
+  DemoOptions options;
+  std::string trace = "story";
+  std::string out;
+  std::string replayed;
+  bool list = false;
+  OwnValues own;
+
+  DemoWords(const Problem& problem, Words words)
+      : app(fmt::format("Runs a scenario of {} and prints its trace.", problem.title)) {
+    run.add_to(app, true);
+    app.add_option("--scenario", options.scenario, "which scenario (see --list)")
+        ->type_name("NAME");
+    app.add_flag("--list", list, "list the scenarios, properties and flaws");
+    player.add_to(app, problem);
+    engine.add_to(app, problem, words);
+    app.add_option("--trace", trace, "story, messages, all, json or none")->type_name("FORM");
+    app.add_flag("--lanes", options.lanes, "draw a column for each node");
+    app.add_flag("--json", options.json, "one JSON document");
+    if (problem.has_metrics) {
+      app.add_flag(
+             "--metrics", options.metrics,
+             "what Prometheus would read; --metrics PORT serves it during a run on the engine")
+          ->excludes("--json");
+      engine.take_metrics_port(words);
+    }
+    app.add_option("--out", out, "write to a file")->type_name("FILE");
+    app.add_option("--replay", replayed, "a way that a search has found and saved")
+        ->type_name("FILE");
+    if (problem.own_demo) add_own_options(app, *problem.own_demo, own);
+    parse(app, fmt::format("dsys {} demo", problem.name), std::move(words));
+    options.form = trace_form(trace);
+    options.run = run.options();
+  }
+
+  // False if a folder does not build, which the terminal is told.
+  bool name_players(const Problem& problem, Terminal& terminal) {
+    const auto implementation = player.named(problem, app, options.scenario, terminal);
+    if (implementation) options.implementation = *implementation;
+    return implementation.has_value();
+  }
+};
+
+int simulated_demo(const Problem& problem, DemoVerb verb, DemoWords& said, Terminal& terminal) {
+  const DemoOptions& options = said.options;
+  if (said.list) return list_problem(problem, options.json, terminal);
+  if (!said.name_players(problem, terminal)) return exit_violation;
+  if (!said.replayed.empty()) {
+    const bool names_other = options.implementation != "reference" || said.app.count("--impl") > 0;
+    return replay(problem,
+                  {.file = said.replayed,
+                   .implementation = names_other ? options.implementation : "",
+                   .json = options.json},
+                  terminal);
+  }
+  if (!means_own_demo(problem, verb, options, said.own)) return demo(problem, options, terminal);
+  if (!said.run.nodes.empty()) said.own["nodes"] = {said.run.nodes};
+  said.own["seed"] = {std::to_string(options.run.seed)};
+  problem.own_demo->show(said.own, options.json, terminal);
+  return exit_fine;
+}
+
+[[noreturn]] void refuse_on_engine(std::string_view option) {
+  throw UsageError(fmt::format("--{}: is of the simulator; leave it out, or the engine", option));
+}
+
+int live_demo(const Problem& problem, const LiveVerbs& live, DemoWords& said, Terminal& terminal) {
+  if (said.list) return live.list(said.engine.options, said.options.json, terminal);
+  if (!said.replayed.empty()) refuse_on_engine("replay");
+  for (const auto& [flag, values] : said.own) {
+    if (!values.empty()) refuse_on_engine(flag);
+  }
+  if (said.options.scenario.empty() && live.has_scenario(said.player.place)) {
+    std::swap(said.options.scenario, said.player.place);
+  }
+  if (!said.name_players(problem, terminal)) return exit_violation;
+  return live.demo(said.engine.options, said.options, terminal);
+}
+
+// Throws UsageError if the word names a scenario that the simulator does not have.
+void check_simulated(const Problem& problem, const LiveVerbs* live, std::string_view word) {
+  if (live == nullptr || word.empty() || find_scenario(problem, word) != nullptr) return;
+  if (!live->has_scenario(word)) return;
+  throw UsageError(fmt::format("{}: is a scenario for the real system; add --engine {}",
+                               in_quotes(word), problem.engine));
+}
+
+int run_demo(const Problem& problem, const LiveVerbs* live, DemoVerb verb, const Words& words) {
+  DemoWords said(problem, words);
+  const auto terminal = said.out.empty() ? std::make_unique<Terminal>()
+                                         : std::make_unique<Terminal>("--out", said.out);
+  if (said.engine.options.are_given()) {
+    return finished(*terminal, live_demo(problem, EngineWords::built_in(live), said, *terminal));
+  }
+  const std::string& scenario = said.options.scenario;
+  check_simulated(problem, live, scenario.empty() ? said.player.place : scenario);
+  return finished(*terminal, simulated_demo(problem, verb, said, *terminal));
+}
+
+}  // namespace
+
+int demo_command(const Problem& problem, const LiveVerbs* live, const Words& words) {
+  return run_demo(problem, live, DemoVerb::named, words);
+}
+
+int verbless_command(const Problem& problem, const LiveVerbs* live, const Words& words) {
+  return run_demo(problem, live, DemoVerb::implied, words);
+}
+
+int break_command(const Problem& problem, const LiveVerbs* live, const Words& words) {
+  CLI::App app{
+      fmt::format("Lists the flaws of {}, or runs one to its counterexample.", problem.title)};
+  BreakOptions options;
+  std::string trace_word;
+  app.add_option("flaw", options.flaw, "the flaw to run; none: list them")->type_name("FLAW");
+  app.add_option("--property", options.property, "of several broken properties, which")
+      ->type_name("ID");
+  app.add_option("--trace", trace_word, "of the schedule: story, messages or all")
+      ->type_name("FORM");
+  app.add_flag("--schedule", options.scheduled,
+               "the pinned schedule, also where a search finds a shorter way");
+  app.add_option("--save", options.save, "keep the way that a search has found")->type_name("FILE");
+  EngineWords engine;
+  engine.add_to(app, problem, words);
+  app.add_flag("--json", options.json, "one JSON document");
+  parse(app, fmt::format("dsys {} break", problem.name), words);
+  options.jobs = cores();
+  if (!trace_word.empty()) options.form = trace_form(trace_word);
+  Terminal terminal;
+  if (!engine.options.are_given())
+    return finished(terminal, break_flaw(problem, options, terminal));
+  if (!options.save.empty()) refuse_on_engine("save");
+  return finished(terminal,
+                  EngineWords::built_in(live).break_flaw(engine.options, options, terminal));
+}
+
+int own_verb_command(const Problem& problem, const OwnVerb& verb, const Words& words) {
+  CLI::App app{std::string(verb.summary)};
+  OwnValues values;
+  bool json = false;
+  add_own_options(app, verb, values);
+  app.add_flag("--json", json, "one JSON document");
+  parse(app, fmt::format("dsys {} {}", problem.name, verb.name), words);
+  Terminal terminal;
+  verb.show(values, json, terminal);
+  return finished(terminal, exit_fine);
+}
+
+}  // namespace dsys::cli

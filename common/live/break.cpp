@@ -1,0 +1,172 @@
+#include "common/cli/progress.hpp"
+#include "common/cli/report.hpp"
+#include "common/core/error.hpp"
+#include "common/live/telling.hpp"
+#include "common/live/verbs.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::live {
+namespace {
+
+// Some flaws need a moment that a real run may miss.
+constexpr unsigned attempts_max = 3;
+// The reference is watched for so long beyond the time at which the flaw broke.
+constexpr Duration reference_beyond = 2s;
+
+std::string real_flaws_json(const Offer& offer) {
+  std::vector<std::string> rows;
+  for (const auto& [id, exposure] : offer.engine.flaws) {
+    rows.push_back(fmt::format(
+        R"({{"id":{},"story":{},"breaks":[{{"property":{},"scenario":{},"seed":{}}}]}})",
+        json_quoted(id), json_quoted(find_flaw(offer.problem, id)->story),
+        json_quoted(exposure.property), json_quoted(exposure.scenario), exposure.seed));
+  }
+  return fmt::format(R"({{"problem":{},{}"flaws":{}}})", json_quoted(offer.problem.name),
+                     engine_member(offer), cli::json_array(rows));
+}
+
+void print_real_flaws(const Offer& offer, cli::Terminal& terminal) {
+  const auto& flaws = offer.engine.flaws;
+  terminal.paragraph(terminal.styled(
+      cli::Style::strong, fmt::format("{}: {} of {} flaws break on {}.", offer.problem.title,
+                                      flaws.size(), offer.problem.flaws.size(), offer.text())));
+  terminal.line();
+  for (const auto& [id, exposure] : flaws) {
+    terminal.line(fmt::format(
+        "  {}  {}", terminal.styled(cli::Style::strong, id),
+        terminal.styled(cli::Style::faint, fmt::format("breaks {}", exposure.property))));
+    terminal.paragraph(find_flaw(offer.problem, id)->story, 6);
+  }
+  terminal.line();
+  cli::print_command(
+      "Run one: ",
+      fmt::format("dsys {} break {} {}", offer.problem.name, flaws.at(0).id, offer.words()),
+      terminal);
+}
+
+// Throws UsageError that says why there is none.
+const check::Exposure& real_exposure(const Offer& offer, const problem::FlawText& flaw,
+                                     const std::string& property) {
+  for (const auto& [id, exposure] : offer.engine.flaws) {
+    if (id != flaw.id) continue;
+    if (property.empty() || property == exposure.property) return exposure;
+    throw UsageError(fmt::format("--property {}: on {} {} breaks {}", in_quotes(property),
+                                 offer.system.title, id, exposure.property));
+  }
+  const check::Exposure& simulated = flaw.exposures.front();
+  std::string why = offer.why_not_played(flaw.id);
+  const std::string_view not_judged = offer.why_not_judged(simulated.property);
+  if (why.empty() && !not_judged.empty())
+    why = fmt::format("it breaks {}, and {}", simulated.property, not_judged);
+  if (why.empty()) why = offer.why_not_played(simulated.scenario);
+  if (why.empty()) why = "it needs a moment that a real run seldom meets";
+  throw UsageError(
+      fmt::format("{}: is shown in the simulator only: {}; `dsys {} break {}` lists the others",
+                  flaw.id, why, offer.problem.name, offer.words()));
+}
+
+// One flaw, and then the reference.
+struct Comparison {
+  const Offer& offer;
+  const problem::FlawText& flaw;
+  const check::Exposure& exposure;
+  cli::Terminal& terminal;
+
+  problem::RunRequest of_flaw(trace::Detail record = trace::Detail::nothing) const {
+    return {.scenario = std::string(exposure.scenario),
+            .variant = std::string(flaw.id),
+            .properties = {exposure.property},
+            .options = {.seed = exposure.seed, .stop_when_broken = true},
+            .record = record};
+  }
+
+  problem::RunRequest of_reference(const check::Verdict& flawed) const {
+    problem::RunRequest request = of_flaw();
+    request.variant.reset();
+    const Duration whole = find_scenario(offer.problem, exposure.scenario)->length;
+    if (flawed.event != 0) request.options.length = std::min(flawed.time + reference_beyond, whole);
+    return request;
+  }
+
+  bool breaks_in_document() const {
+    problem::Recording flawed;
+    for (unsigned i = 0; i < attempts_max && !flawed.result.any_broken(); ++i) {
+      flawed = run(offer, of_flaw(trace::Detail::all));
+    }
+    const check::Verdict& verdict = flawed.result.verdicts.at(0);
+    const check::RunResult reference = run(offer, of_reference(verdict)).result;
+    terminal.line(fmt::format(
+        R"({{"flaw":{},"story":{},"scenario":{},"seed":{},{}"verdict":{},"reference":{},"trace":{}}})",
+        json_quoted(flaw.id), json_quoted(flaw.story), json_quoted(exposure.scenario),
+        exposure.seed, engine_member(offer), cli::verdict_json(verdict),
+        cli::verdict_json(reference.verdicts.at(0)), cli::trace_json(flawed.entries)));
+    return verdict.is_broken();
+  }
+
+  bool breaks_on_screen(cli::TraceForm form) const {
+    const auto headed = [&](std::string_view head) {
+      return Telling{.form = form, .print_head = [this, head](const Opening& /*opening*/) {
+                       terminal.line(terminal.styled(cli::Style::strong, head));
+                     }};
+    };
+    const Telling first{.form = form,
+                        .print_head = [this](const Opening& opening) { print_head(opening); }};
+    check::RunResult flawed = tell_run(offer, of_flaw(), first, terminal);
+    for (unsigned i = 1; i < attempts_max && !flawed.any_broken(); ++i) {
+      flawed = tell_run(offer, of_flaw(), headed("It got away: the moment did not come. Once more"),
+                        terminal);
+    }
+    if (!flawed.any_broken()) {
+      if (flawed.failure) cli::print_failure(*flawed.failure, terminal);
+      terminal.paragraph(
+          fmt::format("It got away {} times, as it may for years in production. The simulator "
+                      "makes the moment:",
+                      attempts_max));
+      terminal.line(fmt::format("  dsys {} break {}", offer.problem.name, flaw.id));
+      return false;
+    }
+    cli::print_broken(flawed.verdicts[0], terminal);
+    terminal.line();
+    terminal.flush();
+    const Telling last = headed("The reference under the same schedule");
+    cli::print_verdicts(tell_run(offer, of_reference(flawed.verdicts[0]), last, terminal),
+                        terminal);
+    return true;
+  }
+
+  void print_head(const Opening& opening) const {
+    const problem::ScenarioText& scenario = *find_scenario(offer.problem, exposure.scenario);
+    terminal.paragraph(
+        terminal.styled(cli::Style::strong, fmt::format("{}, on {}", flaw.id, offer.text())));
+    terminal.paragraph(flaw.story);
+    terminal.paragraph(fmt::format("Schedule: scenario {} ({}), in real time: {}", scenario.name,
+                                   scenario.id, scenario.title));
+    print_who(opening, terminal);
+  }
+};
+
+}  // namespace
+
+int break_flaw(const Offer& offer, const cli::BreakOptions& options, cli::Terminal& terminal) {
+  if (options.flaw.empty()) {
+    options.json ? terminal.line(real_flaws_json(offer)) : print_real_flaws(offer, terminal);
+    return cli::exit_fine;
+  }
+  const problem::FlawText& flaw = cli::flaw_named(offer.problem, options.flaw);
+  const Comparison comparison{offer, flaw, real_exposure(offer, flaw, options.property), terminal};
+  const bool breaks =
+      options.json ? comparison.breaks_in_document()
+                   : comparison.breaks_on_screen(options.form.value_or(cli::TraceForm::story));
+  cli::note_progress(offer.problem.name, [&](study::ProblemProgress& progress) {
+    progress.flaws_seen.emplace(flaw.id);
+  });
+  return breaks ? cli::exit_violation : cli::exit_fine;
+}
+
+}  // namespace dsys::live

@@ -1,0 +1,87 @@
+#include "common/cli/progress.hpp"
+#include "common/cli/report.hpp"
+#include "common/live/telling.hpp"
+#include "common/live/verbs.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace dsys::live {
+namespace {
+
+void print_demo_head(const Offer& offer, const cli::Chosen& chosen,
+                     const check::RunOptions& options, const Opening& opening,
+                     cli::Terminal& terminal) {
+  const problem::ScenarioText& scenario = *chosen.scenario;
+  terminal.paragraph(terminal.styled(cli::Style::strong,
+                                     fmt::format("{}: {}", offer.problem.title, scenario.title)));
+  terminal.paragraph(fmt::format("Scenario {} ({}), {}, on {}, in real time: up to {}.",
+                                 scenario.name, scenario.id, chosen.cast.text(), offer.text(),
+                                 to_string(options.length.value_or(scenario.length))));
+  print_who(opening, terminal);
+  if (!opening.metrics_url.empty()) terminal.line("Metrics, while it runs: " + opening.metrics_url);
+  terminal.paragraph(fmt::format("Watch: {}", scenario.look_for));
+  for (const std::string& fault : opening.outset.drawn_faults) {
+    terminal.paragraph(fmt::format("Drawn from the seed: {}", fault));
+  }
+}
+
+void print_demo_end(const Offer& offer, const cli::Chosen& chosen, cli::Terminal& terminal) {
+  std::vector<std::string_view> left_out;
+  for (const std::string_view id : chosen.scenario->properties) {
+    if (!offer.why_not_judged(id).empty()) left_out.push_back(id);
+  }
+  if (!left_out.empty()) {
+    terminal.labelled("  unjudged  ",
+                      fmt::format("{}: in the simulator only", fmt::join(left_out, ", ")));
+  }
+  terminal.line();
+  cli::print_command("What else runs and is judged here: ",
+                     fmt::format("dsys {} list {}", offer.problem.name, offer.words()), terminal);
+}
+
+// What is for programs has the forms that it has in the simulator.
+int demo_for_programs(const Offer& offer, cli::DemoOptions options, cli::Terminal& terminal) {
+  Audience audience;
+  if (!options.json) audience.on_time = [&](Time /*now*/) { terminal.flush(); };
+  problem::Problem problem = offer.problem;
+  problem.run = [&](const problem::RunRequest& request) { return run(offer, request, audience); };
+  options.more_json = engine_member(offer);
+  return cli::demo(problem, std::move(options), terminal);
+}
+
+}  // namespace
+
+int demo(const Offer& offer, cli::DemoOptions options, cli::Terminal& terminal) {
+  if (options.json || options.metrics || options.form == cli::TraceForm::json) {
+    return demo_for_programs(offer, std::move(options), terminal);
+  }
+  if (options.scenario.empty()) options.scenario = offer.problem.default_scenario;
+  const cli::Chosen chosen{
+      .scenario = &cli::scenario_named(offer.problem, options.scenario),
+      .cast = cli::implementation_named(offer.problem, options.implementation)};
+  cli::check_nodes(*chosen.scenario, options.run.nodes);
+  problem::RunRequest request{.scenario = std::string(chosen.scenario->name),
+                              .options = options.run};
+  chosen.cast.play_in(request);
+  const auto print_head = [&](const Opening& opening) {
+    print_demo_head(offer, chosen, options.run, opening, terminal);
+  };
+  const check::RunResult result =
+      tell_run(offer, request, {options.form, options.lanes, print_head}, terminal);
+  if (find_scenario(offer.engine.problem, request.scenario) != nullptr) {
+    cli::note_progress(offer.problem.name, [&](study::ProblemProgress& progress) {
+      progress.scenarios_seen.emplace(request.scenario);
+    });
+  }
+  cli::print_verdicts(result, terminal);
+  print_demo_end(offer, chosen, terminal);
+  return result.is_fine() ? cli::exit_fine : cli::exit_violation;
+}
+
+}  // namespace dsys::live

@@ -1,0 +1,85 @@
+#include "common/cli/report.hpp"
+#include "common/core/text.hpp"
+#include "common/live/systems.hpp"
+#include "common/live/verbs.hpp"
+#include "common/net/site.hpp"
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::live {
+namespace {
+
+struct Finding {
+  const System& system;
+  std::optional<Installation> found;
+  std::string trouble{};  // it is there, and does not run
+};
+
+// The first number: "Redis server v=7.0.15 sha=..." has 7.0.15.
+std::string version_in(const std::string& said) {
+  const std::size_t begin = said.find_first_of("0123456789");
+  if (begin == std::string::npos) return "?";
+  return said.substr(begin, said.find_first_not_of("0123456789.", begin) - begin);
+}
+
+Finding examine(const System& system) {
+  Finding finding{system, system.find()};
+  if (!finding.found || !finding.found->version.empty()) return finding;
+  try {
+    net::Site site{std::string(system.title)};
+    finding.found->version = version_in(site.run_tool({finding.found->place, "--version"}));
+  } catch (const net::Failure& failure) {
+    finding.trouble = failure.what();
+  }
+  return finding;
+}
+
+std::string finding_json(const Finding& finding) {
+  const auto text = [](const std::string& one) { return one.empty() ? "null" : json_quoted(one); };
+  const Installation found = finding.found.value_or(Installation{});
+  return fmt::format(
+      R"({{"name":{},"found":{},"version":{},"place":{},"trouble":{},"install":{}}})",
+      json_quoted(finding.system.name), finding.found.has_value(), text(found.version),
+      text(found.place), text(finding.trouble), json_quoted(finding.system.install));
+}
+
+void print_finding(const Finding& finding, cli::Terminal& terminal) {
+  const auto print = [&](cli::Style style, std::string_view state, std::string_view text) {
+    terminal.labelled(fmt::format("{:<11}{} ", finding.system.title,
+                                  terminal.styled(style, fmt::format("{:<7}", state))),
+                      printable(text));
+  };
+  if (!finding.found) {
+    print(cli::Style::bad, "missing",
+          fmt::format("get it, in the sources of dsys: {}", finding.system.install));
+  } else if (!finding.trouble.empty()) {
+    print(cli::Style::bad, "broken", fmt::format("{}: {}", finding.found->place, finding.trouble));
+  } else {
+    print(cli::Style::good, finding.found->version, finding.found->place);
+  }
+  for (const std::string_view use : finding.system.uses) {
+    terminal.line(terminal.styled(cli::Style::faint, fmt::format("{:19}dsys {}", "", use)));
+  }
+}
+
+}  // namespace
+
+int doctor(bool json, cli::Terminal& terminal) {
+  return status_of([&] {
+    std::vector<std::string> rows;
+    for (const System& system : systems()) {
+      const Finding finding = examine(system);
+      json ? rows.push_back(finding_json(finding)) : print_finding(finding, terminal);
+    }
+    terminal.line(json ? fmt::format(R"({{"engines":{}}})", cli::json_array(rows))
+                       : "\nAll else, grades too, runs in the simulator and needs none of these.");
+    return cli::exit_fine;
+  });
+}
+
+}  // namespace dsys::live

@@ -1,0 +1,124 @@
+// What a problem says in order to run on a real system.
+//
+// The world runs in real time, and some seats of a scenario's cast are played by nodes that talk to
+// the system. Scripts, faults, judges, stories and learners' programs are those of the simulator.
+// So is the network between the seats: it has the scenario's delays, and can be split.
+#pragma once
+
+#include "common/live/systems.hpp"
+#include "common/net/site.hpp"
+#include "common/problem/parts.hpp"
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::live {
+
+// A node to which something may come from outside at any time.
+class LiveNode : public Node {
+ public:
+  // Takes what its connections have received, and sends, emits and notes as any handler does.
+  // Called whenever one may have something, and at least every 20 ms, unless the seat is paused.
+  virtual void look(AnyContext& context) = 0;
+
+  void on_start(AnyContext& /*context*/, std::span<const SharedValue> /*disk*/) override {}
+  void on_timer(AnyContext& /*context*/, const SharedValue& /*timer*/) override {}
+};
+
+// Where the system of a run comes from.
+struct Setting {
+  unsigned members = 1;                   // etcd:3
+  Installation installation{};            // of one of our own
+  std::vector<net::Address> endpoints{};  // or of one that runs already, and is somebody else's
+  std::string prefix{};                   // of all that this run stores there: dsys-3f9a0c21e4b7
+
+  bool is_own() const { return endpoints.empty(); }
+};
+
+// The system of one run. It outlives the nodes, and its site outlives it. Its functions are called
+// in the order in which they stand here.
+class Venue {
+ public:
+  Venue() = default;
+  Venue(const Venue&) = delete;
+  Venue& operator=(const Venue&) = delete;
+  virtual ~Venue() = default;
+
+  // For each seat that the cast fills from the implementation: here its configuration is seen, and
+  // may be changed. `given` has the reference, a flaw or a program.
+  virtual NodeFactory configure(NodeId self, const Value& config, const Implementation& given) {
+    return given.make(self, config);
+  }
+
+  // For each seat of the cast: what makes the LiveNode that takes it; null: the seat stays as it
+  // is. Servers are added to the site by now; one whose seat is not in the cast gets its own.
+  virtual NodeFactory take(NodeId seat) = 0;
+
+  // A sentence or two for the head of the story: who is who.
+  virtual std::string who() const = 0;
+
+  // Starts the site's servers, and waits until they serve. Throws net::Failure.
+  virtual void open() = 0;
+
+  // The member that faults call `leader`.
+  virtual std::optional<NodeId> leader() const { return std::nullopt; }
+
+  // Removes what the run has stored in a system that is not our own; also after Ctrl-C. Throws
+  // net::Failure that says what is left.
+  virtual void tidy_up() {}
+};
+
+// Something of the simulator that is not to be had on the real system.
+struct SetAside {
+  std::vector<std::string_view> names;
+  std::string_view why;  // a clause: "etcd does not lose what it has answered"
+};
+
+// A flaw that breaks for real.
+struct RealFlaw {
+  std::string_view id;
+  check::Exposure exposure;
+};
+
+// A scenario that needs the real system.
+struct RealScenario {
+  sim::Scenario scenario;
+  unsigned members_min = 1;  // more than one: it does something to them, so they are our own
+};
+
+struct Engine {
+  const problem::Problem& problem;  // which names the system
+  const problem::Parts& parts;
+  std::vector<unsigned> members{1};  // how many it may have; the first unless the user says
+  bool takes_endpoints = false;
+
+  std::vector<RealScenario> scenarios{};  // beside the problem's
+  std::string_view default_scenario;      // in which a learner's program has a part
+  std::string_view cluster_scenario{};    // the default where the user asks for several members
+  std::string_view scraped_scenario{};    // the default of `--metrics PORT`
+
+  // Beside all that must come about within a time: their limits are the simulated network's.
+  std::vector<SetAside> not_judged{};
+  // Scenarios; and flaws or alternatives of a part that the system takes.
+  std::vector<SetAside> not_played{};
+  std::vector<SetAside> not_played_at_endpoints{};
+  std::vector<RealFlaw> flaws{};
+
+  // Changes a scenario to suit the system, such as its length; may be null.
+  void (*fit)(sim::Scenario& scenario, const Setting& setting) = nullptr;
+  // All three outlive the venue.
+  std::unique_ptr<Venue> (*make_venue)(net::Site& site, const Setting& setting,
+                                       const sim::Scenario& scenario) = nullptr;
+};
+
+template <typename Kind>
+std::unique_ptr<Venue> venue_of(net::Site& site, const Setting& setting,
+                                const sim::Scenario& scenario) {
+  return std::make_unique<Kind>(site, setting, scenario);
+}
+
+}  // namespace dsys::live

@@ -1,0 +1,93 @@
+#include "common/cli/report.hpp"
+#include "common/live/telling.hpp"
+#include "common/live/verbs.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::live {
+namespace {
+
+// Names by the reason for which they are set aside.
+using ByReason = std::map<std::string, std::vector<std::string_view>>;
+
+void print_section(std::string_view head, cli::Terminal& terminal) {
+  terminal.line();
+  terminal.line(terminal.styled(cli::Style::strong, head));
+}
+
+void print_set_aside(std::string_view head, const ByReason& all, cli::Terminal& terminal) {
+  if (!all.empty()) print_section(head, terminal);
+  for (const auto& [why, names] : all) {
+    terminal.labelled("  - ", fmt::format("{}: {}", fmt::join(names, ", "), why));
+  }
+}
+
+void print_scenarios(const Offer& offer, cli::Terminal& terminal) {
+  ByReason aside;
+  print_section("Scenarios", terminal);
+  for (const problem::ScenarioText& one : offer.problem.scenarios) {
+    if (const std::string why = offer.why_not_played(one.name); !why.empty()) {
+      aside[why].push_back(one.name);
+      continue;
+    }
+    terminal.labelled(fmt::format("  {:<18} {:>5}  ", one.name, to_string(one.length)), one.title);
+  }
+  print_set_aside("Not played", aside, terminal);
+}
+
+void print_properties(const Offer& offer, cli::Terminal& terminal) {
+  ByReason aside;
+  std::vector<std::string> judged;
+  for (const check::PropertyText& one : offer.problem.properties) {
+    if (const std::string why(offer.why_not_judged(one.id)); !why.empty()) {
+      aside[why].push_back(one.id);
+    } else if (one.kind == check::PropertyKind::always) {
+      judged.push_back(fmt::format("{} {}", one.id, one.name));
+    }
+  }
+  print_section("Judged", terminal);
+  terminal.paragraph(fmt::format("{}", fmt::join(judged, ", ")), 2);
+  print_set_aside("Not judged", aside, terminal);
+}
+
+std::string offer_json(const Offer& offer) {
+  std::vector<std::string> rows;
+  for (const problem::ScenarioText& one : offer.problem.scenarios) {
+    if (!offer.why_not_played(one.name).empty()) continue;
+    rows.push_back(fmt::format(R"({{"id":{},"name":{},"title":{},"length_ns":{}}})",
+                               json_quoted(one.id), json_quoted(one.name), json_quoted(one.title),
+                               one.length.count()));
+  }
+  return fmt::format(R"({{"problem":{},{}"scenarios":{}}})", json_quoted(offer.problem.name),
+                     engine_member(offer), cli::json_array(rows));
+}
+
+}  // namespace
+
+int list(const Offer& offer, bool json, cli::Terminal& terminal) {
+  if (json) {
+    terminal.line(offer_json(offer));
+    return cli::exit_fine;
+  }
+  const std::string_view name = offer.problem.name;
+  terminal.paragraph(terminal.styled(
+      cli::Style::strong, fmt::format("{}: what runs on {}", offer.problem.title, offer.text())));
+  print_scenarios(offer, terminal);
+  print_properties(offer, terminal);
+  terminal.line();
+  cli::print_command(
+      "Run one: ",
+      fmt::format("dsys {} demo {} {}", name, offer.problem.default_scenario, offer.words()),
+      terminal);
+  cli::print_command("The flaws that break here: ",
+                     fmt::format("dsys {} break {}", name, offer.words()), terminal);
+  return cli::exit_fine;
+}
+
+}  // namespace dsys::live

@@ -1,0 +1,133 @@
+#include "common/live/offer.hpp"
+
+#include "common/cli/shell_words.hpp"
+#include "common/core/error.hpp"
+#include "common/core/numbers.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+namespace dsys::live {
+namespace {
+
+std::string_view reason_in(const std::vector<SetAside>& rows, std::string_view name) {
+  for (const SetAside& row : rows) {
+    if (std::find(row.names.begin(), row.names.end(), name) != row.names.end()) return row.why;
+  }
+  return {};
+}
+
+unsigned members_needed(const Engine& engine, std::string_view scenario) {
+  for (const RealScenario& one : engine.scenarios) {
+    if (one.scenario.name == scenario || one.scenario.id == scenario) return one.members_min;
+  }
+  return 1;
+}
+
+// Nothing if the word has no number.
+std::optional<unsigned> members_named(const Engine& engine, const std::string& word) {
+  std::string plain = word;
+  for (char& one : plain) one = static_cast<char>(std::tolower(static_cast<unsigned char>(one)));
+  const std::string name(engine.problem.engine);
+  if (plain.empty() || plain == name) return std::nullopt;
+  std::vector<std::string> choices;
+  for (const unsigned members : engine.members) {
+    const std::string counted = fmt::format("{}:{}", name, members);
+    if (plain == counted) return members;
+    choices.push_back(choices.empty() ? name : counted);
+  }
+  throw UsageError(fmt::format("--engine {}: {} runs on {}", in_quotes(word), engine.problem.name,
+                               fmt::join(choices, " or ")));
+}
+
+std::vector<net::Address> endpoints_named(const Engine& engine, const cli::EngineOptions& options) {
+  if (options.endpoints.empty()) return {};
+  if (!engine.takes_endpoints) {
+    throw UsageError(fmt::format(
+        "--endpoints: {} needs servers with settings of its own; --engine {} starts them",
+        engine.problem.name, engine.problem.engine));
+  }
+  if (members_named(engine, options.engine)) {
+    throw UsageError(fmt::format("--engine {} starts servers, --endpoints uses yours; give one",
+                                 options.engine));
+  }
+  return net::parse_addresses("--endpoints", options.endpoints);
+}
+
+std::string endpoints_text(const Setting& setting) {
+  std::string text;
+  for (const net::Address& one : setting.endpoints) text += (text.empty() ? "" : ",") + one.text;
+  return text;
+}
+
+}  // namespace
+
+Offer::Offer(const Engine& offered, const cli::EngineOptions& options, std::string_view scenario)
+    : engine(offered),
+      system(system_named(engine.problem.engine)),
+      parts(engine.parts),
+      problem(engine.problem) {
+  const std::optional<unsigned> members = members_named(engine, options.engine);
+  setting.endpoints = endpoints_named(engine, options);
+  if (setting.is_own()) {
+    setting.members =
+        members.value_or(std::max(engine.members[0], members_needed(engine, scenario)));
+  }
+  problem.default_scenario = engine.default_scenario;
+  if (members > 1U && !engine.cluster_scenario.empty())
+    problem.default_scenario = engine.cluster_scenario;
+  if (!options.metrics_port.empty()) {
+    metrics_port =
+        static_cast<std::uint16_t>(parse_whole("--metrics", options.metrics_port, 0, UINT16_MAX));
+    problem.default_scenario = engine.scraped_scenario;
+  }
+  for (const RealScenario& one : engine.scenarios) parts.scenarios.push_back(one.scenario);
+  for (sim::Scenario& one : parts.scenarios) {
+    if (setting.members > 1) one.roles.emplace_back("leader");
+    if (engine.fit != nullptr) engine.fit(one, setting);
+  }
+  problem.scenarios = problem::describe({.files = problem.files}, parts).scenarios;
+}
+
+std::string Offer::why_not_played(std::string_view scenario_or_variant) const {
+  const unsigned needed = members_needed(engine, scenario_or_variant);
+  if (needed > setting.members) {
+    return fmt::format("it needs {0} members that it may kill (--engine {1}:{0})", needed,
+                       system.name);
+  }
+  const std::string_view why = reason_in(engine.not_played, scenario_or_variant);
+  if (!why.empty() || setting.is_own()) return std::string(why);
+  return std::string(reason_in(engine.not_played_at_endpoints, scenario_or_variant));
+}
+
+std::string_view Offer::why_not_judged(std::string_view property) const {
+  if (find_property(problem, property)->kind != check::PropertyKind::eventually) {
+    return reason_in(engine.not_judged, property);
+  }
+  return "limits of time are those of the simulated network";
+}
+
+void Offer::check_played(std::string_view scenario_or_variant) const {
+  const std::string why = why_not_played(scenario_or_variant);
+  if (why.empty()) return;
+  throw UsageError(fmt::format("{}: not on this {}: {}; `dsys {} list {}` has what runs",
+                               scenario_or_variant, system.title, why, problem.name, words()));
+}
+
+std::string Offer::words() const {
+  if (!setting.is_own()) return "--endpoints " + cli::shell_word(endpoints_text(setting));
+  if (setting.members == engine.members[0]) return fmt::format("--engine {}", system.name);
+  return fmt::format("--engine {}:{}", system.name, setting.members);
+}
+
+std::string Offer::text() const {
+  if (!setting.is_own()) return fmt::format("the {} at {}", system.title, endpoints_text(setting));
+  if (setting.members == 1) return fmt::format("a real {}", system.title);
+  return fmt::format("a real {} of {} members", system.title, setting.members);
+}
+
+}  // namespace dsys::live

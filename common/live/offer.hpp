@@ -1,0 +1,42 @@
+// What a problem has on the system that the user has named: scenarios, properties, flaws.
+#pragma once
+
+#include "common/cli/verbs.hpp"
+#include "common/live/engine.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::live {
+
+class Offer {
+ public:
+  // Throws UsageError for options that do not fit the engine. The scenario is the one that the user
+  // has named, if any: it may need more members than one.
+  Offer(const Engine& offered, const cli::EngineOptions& options, std::string_view scenario = {});
+  Offer(const Offer&) = delete;
+  Offer& operator=(const Offer&) = delete;
+  ~Offer() = default;
+
+  // A clause; empty if it is played, or judged.
+  std::string why_not_played(std::string_view scenario_or_variant) const;
+  std::string_view why_not_judged(std::string_view property) const;
+
+  // Throws UsageError with that clause.
+  void check_played(std::string_view scenario_or_variant) const;
+
+  std::string words() const;  // for a command: --engine etcd:3
+  std::string text() const;   // for a reader: a real etcd of its own, with 3 members
+
+  const Engine& engine;
+  const System& system;
+  Setting setting;  // without what each run finds for itself: the installation, and a prefix
+  std::optional<std::uint16_t> metrics_port;
+  problem::Parts parts;      // with all scenarios, as they are here
+  problem::Problem problem;  // the same for the command line
+};
+
+}  // namespace dsys::live

@@ -1,0 +1,232 @@
+#include "common/live/run.hpp"
+
+#include "common/core/error.hpp"
+#include "common/net/http.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <random>
+#include <span>
+#include <string_view>
+#include <utility>
+
+namespace dsys::live {
+namespace {
+
+constexpr Duration look_interval = 20ms;
+constexpr Duration idle_enough = 1s;  // for the last answers of the system
+
+// The seat of a server that no node talks to by its name: it is there for faults.
+class Member final : public Node {
+ public:
+  void on_start(AnyContext& /*context*/, std::span<const SharedValue> /*disk*/) override {}
+  void on_message(AnyContext& /*context*/, NodeId /*from*/,
+                  const SharedValue& /*message*/) override {}
+  void on_timer(AnyContext& /*context*/, const SharedValue& /*timer*/) override {}
+};
+
+Setting setting_of(const Offer& offer) {
+  Setting setting = offer.setting;
+  if (setting.is_own()) setting.installation = installation_of(offer.system);
+  std::random_device chance;
+  setting.prefix = fmt::format("dsys-{:08x}{:04x}", chance(), chance() & 0xFFFFU);
+  return setting;
+}
+
+class LiveRun final : public check::Stage, public Observer {
+ public:
+  LiveRun(const Offer& offer, problem::RunRequest request, const Audience& audience)
+      : offer_(offer),
+        request_(std::move(request)),
+        audience_(audience),
+        scenario_(problem::scenario_named(offer.parts, request_.scenario)),
+        setting_(setting_of(offer)),
+        site_(std::string(offer.system.title)),
+        venue_(offer.engine.make_venue(site_, setting_, scenario_)) {}
+
+  problem::Recording record() {
+    std::vector<std::string_view> judged = judged_by(offer_.parts, scenario_, request_);
+    std::erase_if(judged, [&](std::string_view id) { return !offer_.why_not_judged(id).empty(); });
+    trace::Recorder recorder(request_.record);
+    std::vector<Observer*> observers{this, &recorder};
+    if (request_.observer != nullptr) observers.push_back(request_.observer);
+    if (offer_.parts.make_metrics != nullptr) {
+      metrics_ = offer_.parts.make_metrics();
+      observers.push_back(metrics_.get());
+    }
+    if (offer_.metrics_port) {
+      const net::Address address = scraped_.emplace(site_.board(), *offer_.metrics_port).address();
+      opening_.metrics_url = fmt::format("http://{}/metrics", address.text);
+    }
+    request_.options.stage = this;
+    request_.options.on_outset = [this](const check::Outset& outset) { opening_.outset = outset; };
+    const Implementation given = implementation_of(offer_.parts, request_);
+    const Implementation nodes(
+        [&](NodeId self, const Value& config) { return venue_->configure(self, config, given); });
+    return {.result = offer_.parts.run(scenario_, nodes,
+                                       problem::properties_named(offer_.parts.properties, judged),
+                                       request_.options, observers),
+            .metrics = metrics_ == nullptr ? "" : metrics_->text(),
+            .entries = recorder.take()};
+  }
+
+  void recast(std::vector<sim::Participant>& cast) override {
+    bool has_players = false;
+    for (sim::Participant& one : cast) {
+      if (NodeFactory taken = venue_->take(one.id)) {
+        one.factory = std::move(taken);
+        taken_.push_back(one.id);
+      } else if (is_under_test(one.id)) {
+        has_players = true;
+      }
+    }
+    if (request_.program && !has_players) {
+      throw UsageError(
+          fmt::format("{}: here your program would have no part beside {}; it has one in {}",
+                      scenario_.name, offer_.system.title, offer_.engine.default_scenario));
+    }
+    for (const auto& [seat, server] : site_.servers()) {
+      opening_.servers.push_back(seat);
+      if (std::count(taken_.begin(), taken_.end(), seat) > 0) continue;
+      cast.push_back({seat, [] { return std::make_unique<Member>(); }});
+    }
+    fit_faults();
+  }
+
+  void play(sim::World& world, Duration length) override {
+    venue_->open();
+    try {
+      opening_.who = venue_->who();
+      if (audience_.on_opening) audience_.on_opening(opening_);
+      play_in_real_time(world, length);
+    } catch (...) {
+      if (!setting_.is_own()) venue_->tidy_up();
+      throw;
+    }
+    if (!setting_.is_own()) venue_->tidy_up();
+  }
+
+  void observe(const Event& event) override {
+    const auto server = site_.servers().find(event.node);
+    if (server == site_.servers().end()) return;
+    if (event.kind == EventKind::crash || event.kind == EventKind::power_loss)
+      server->second.kill();
+    if (event.kind == EventKind::restart) server->second.start();
+  }
+
+ private:
+  bool is_real(std::string_view name) {
+    const std::optional<NodeId> seat = parse_node_id(name);
+    if (!seat) return name == "leader" && setting_.members > 1;
+    return site_.servers().contains(*seat) || std::count(taken_.begin(), taken_.end(), *seat) > 0;
+  }
+
+  // The members talk to each other past the world's network.
+  bool is_member(std::string_view name) {
+    return is_real(name) && std::count(taken_.begin(), taken_.end(), parse_node_id(name)) == 0;
+  }
+
+  // The story would tell of something that is not done.
+  bool is_out_of_reach(const sim::Fault& fault) {
+    using Kind = sim::FaultKind;
+    if (fault.kind == Kind::clock_rate || fault.kind == Kind::clock_jump ||
+        fault.kind == Kind::power_loss) {
+      return is_real(fault.node);
+    }
+    std::vector<std::string> ends{fault.link.from, fault.link.to};
+    if (fault.kind == Kind::isolate) ends.push_back(fault.node);
+    for (const auto& group : fault.groups) ends.insert(ends.end(), group.begin(), group.end());
+    return std::any_of(ends.begin(), ends.end(), [&](const auto& one) { return is_member(one); });
+  }
+
+  // The user's are refused; of the scenario's own a power loss becomes a crash, and others go.
+  void fit_faults() {
+    check::RunOptions& options = request_.options;
+    for (const std::string& name : options.absent) {
+      if (is_real(name))
+        throw UsageError(fmt::format(
+            "--without {0}: is the real system; crash it: --fault \"crash {0}\"", name));
+    }
+    for (const auto& steps :
+         {options.faults, options.script.value_or(std::vector<std::string>{})}) {
+      for (const std::string& step : steps) {
+        if (!is_out_of_reach(sim::parse_step(step).fault)) continue;
+        throw UsageError(
+            fmt::format("{}: cannot be done to a real {}; crash, restart, pause and resume can",
+                        in_quotes(step), offer_.system.title));
+      }
+    }
+    if (options.script) return;
+    std::vector<std::string>& script = options.script.emplace();
+    for (const std::string_view step : scenario_.script) {
+      const sim::Fault fault = sim::parse_step(step).fault;
+      if (!is_out_of_reach(fault)) {
+        script.emplace_back(step);
+      } else if (fault.kind == sim::FaultKind::power_loss) {
+        script.push_back(
+            fmt::format("{}crash {}", step.substr(0, step.rfind("power-loss")), fault.node));
+      }
+    }
+  }
+
+  void play_in_real_time(sim::World& world, Duration length) {
+    const Time begin = net::real_now();
+    const auto now = [begin] { return net::real_now() - begin; };
+    const auto goes_on = [&] { return !world.is_stopped() && !world.exhausted(); };
+    name_leader(world);
+    world.start();
+    Time busy_at{};
+    while (goes_on() && now() < length) {
+      site_.wait(std::min(world.next().value_or(length) - now(), look_interval));
+      world.pass_to(now());
+      look_outside(world);
+      for (const Time due = now(); goes_on() && world.next().value_or(Time::max()) <= due;) {
+        world.pass_to(now());
+        world.step();
+      }
+      for (auto& [seat, server] : site_.servers()) server.pause(world.is_paused(seat));
+      if (audience_.on_time) audience_.on_time(now());
+      if (world.has_plans() || request_.options.length) busy_at = now();
+      if (now() - busy_at > idle_enough) break;
+    }
+  }
+
+  void look_outside(sim::World& world) {
+    for (const NodeId seat : taken_) {
+      world.happen_to(seat, [](Node& node, AnyContext& context) {
+        dynamic_cast<LiveNode&>(node).look(context);
+      });
+    }
+    name_leader(world);
+    if (scraped_) scraped_->serve([this] { return metrics_->text(); });
+  }
+
+  void name_leader(sim::World& world) const {
+    if (const std::optional<NodeId> leader = venue_->leader()) world.roles()["leader"] = *leader;
+  }
+
+  const Offer& offer_;
+  problem::RunRequest request_;
+  const Audience& audience_;
+  const sim::Scenario& scenario_;
+  Setting setting_;
+  net::Site site_;
+  std::unique_ptr<Venue> venue_;
+  std::vector<NodeId> taken_;  // by live nodes
+  std::unique_ptr<check::Summary> metrics_;
+  std::optional<net::MetricsServer> scraped_;
+  Opening opening_;
+};
+
+}  // namespace
+
+problem::Recording run(const Offer& offer, problem::RunRequest request, const Audience& audience) {
+  offer.check_played(request.scenario);
+  if (request.variant) offer.check_played(*request.variant);
+  return LiveRun(offer, std::move(request), audience).record();
+}
+
+}  // namespace dsys::live

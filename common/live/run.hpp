@@ -1,0 +1,31 @@
+// Runs one scenario once, in real time, on the real system.
+#pragma once
+
+#include "common/live/offer.hpp"
+
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace dsys::live {
+
+// What is known of a run when its system serves, before its first event.
+struct Opening {
+  check::Outset outset;
+  std::string who;
+  std::vector<NodeId> servers;  // the seats that are processes
+  std::string metrics_url;      // empty: none are served
+};
+
+// Whoever tells a run while it happens; the events go to the observer of its request.
+struct Audience {
+  std::function<void(const Opening&)> on_opening{};
+  std::function<void(Time)> on_time{};  // often, also when nothing happens
+};
+
+// Unless the request has a length, a run ends early when no node has anything left to do. Throws
+// UsageError before anything is started; later net::Failure and net::Interrupted.
+problem::Recording run(const Offer& offer, problem::RunRequest request,
+                       const Audience& audience = {});
+
+}  // namespace dsys::live

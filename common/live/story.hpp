@@ -1,0 +1,33 @@
+// A story that is told while it happens. It cannot be shortened afterwards: so once it is long,
+// what has been told often since the last fault is counted, and no longer told.
+#pragma once
+
+#include "common/screen/terminal.hpp"
+#include "common/trace/trace.hpp"
+
+#include <deque>
+#include <map>
+#include <string>
+
+namespace dsys::live {
+
+class Story {
+ public:
+  explicit Story(screen::Terminal& terminal) : terminal_(terminal) {}
+
+  void tell(const trace::Entry& entry);
+
+  // Its last lines are told, whatever they repeat: a verdict may be about them.
+  void end();
+
+ private:
+  void tell_held(std::size_t lines);
+
+  screen::Terminal& terminal_;
+  std::size_t lines_ = 0;
+  std::map<std::string, std::size_t> told_;  // how often, without its numbers
+  std::size_t held_ = 0;
+  std::deque<trace::Entry> last_held_;
+};
+
+}  // namespace dsys::live

@@ -1,0 +1,100 @@
+#include "common/live/telling.hpp"
+
+#include "common/cli/report.hpp"
+#include "common/live/story.hpp"
+#include "common/trace/lanes.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace dsys::live {
+namespace {
+
+class Teller final : public Observer {
+ public:
+  Teller(const Telling& telling, const std::string& scenario, cli::Terminal& terminal)
+      : telling_(telling), terminal_(terminal), story_(terminal), bar_(scenario) {}
+
+  void begin(const Opening& opening) {
+    telling_.print_head(opening);
+    terminal_.line();
+    if (telling_.lanes) {
+      terminal_.line(
+          lanes_.emplace(opening.outset.nodes, terminal_.width(), terminal_.unicode()).head());
+    }
+    terminal_.flush();
+  }
+
+  void observe(const Event& event) override {
+    if (!trace::belongs_to(cli::detail_of(telling_.form), event.kind)) return;
+    const trace::Entry entry = trace::entry_of(event);
+    bar_.hide();
+    if (lanes_) {
+      for (const std::string& line : lanes_->lines_of(entry)) terminal_.line(line);
+    } else if (telling_.form == cli::TraceForm::story) {
+      story_.tell(entry);
+    } else {
+      cli::print_trace({&entry, 1}, trace::Detail::all, terminal_);
+    }
+    terminal_.flush();
+  }
+
+  // A lease takes seconds to end, in which nothing is told. A pipe may lead to the same screen.
+  void show_time(Time now, Duration length) {
+    if (!terminal_.height() && !terminal_.is_file()) return;
+    bar_.say(fmt::format("{} s of up to {}; Ctrl-C ends it", now / 1s, to_string(length)));
+  }
+
+  void end() {
+    bar_.hide();
+    story_.end();
+    if (telling_.form != cli::TraceForm::none) terminal_.line();
+  }
+
+ private:
+  const Telling& telling_;
+  cli::Terminal& terminal_;
+  Story story_;
+  std::optional<trace::Lanes> lanes_;
+  cli::ProgressBar bar_;
+};
+
+}  // namespace
+
+check::RunResult tell_run(const Offer& offer, problem::RunRequest request, const Telling& telling,
+                          cli::Terminal& terminal) {
+  const Duration length =
+      request.options.length.value_or(find_scenario(offer.problem, request.scenario)->length);
+  Teller teller(telling, request.scenario, terminal);
+  request.observer = &teller;
+  const Audience audience{.on_opening = [&](const Opening& opening) { teller.begin(opening); },
+                          .on_time = [&](Time now) { teller.show_time(now, length); }};
+  check::RunResult result = run(offer, std::move(request), audience).result;
+  teller.end();
+  return result;
+}
+
+void print_who(const Opening& opening, cli::Terminal& terminal) {
+  if (opening.servers.empty()) return terminal.paragraph(opening.who);
+  terminal.paragraph(
+      fmt::format("{} A crash of {} is a kill -9.", opening.who, fmt::join(opening.servers, ", ")));
+}
+
+std::string engine_member(const Offer& offer) {
+  std::vector<std::string> not_judged;
+  for (const check::PropertyText& one : offer.problem.properties) {
+    if (!offer.why_not_judged(one.id).empty()) not_judged.emplace_back(one.id);
+  }
+  std::vector<std::string> endpoints;
+  for (const net::Address& one : offer.setting.endpoints) endpoints.push_back(one.text);
+  return fmt::format(R"("engine":{{"name":{},"members":{},"endpoints":{},"not_judged":{}}},)",
+                     json_quoted(offer.system.name),
+                     offer.setting.is_own() ? offer.setting.members : 0, cli::texts_json(endpoints),
+                     cli::texts_json(not_judged));
+}
+
+}  // namespace dsys::live

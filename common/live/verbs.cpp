@@ -1,0 +1,52 @@
+#include "common/live/verbs.hpp"
+
+#include "common/cli/report.hpp"
+#include "common/live/offer.hpp"
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+namespace dsys::live {
+
+// By then the site is gone, with its servers and its folder.
+int status_of(const std::function<int()>& verb) {
+  try {
+    return verb();
+  } catch (const net::Failure& failure) {
+    cli::complain(failure.what());
+    return cli::exit_not_judged;
+  } catch (const net::Interrupted& interrupted) {
+    if (interrupted.signal == SIGPIPE) return cli::exit_fine;
+    cli::complain("interrupted: what this run had started and stored is gone");
+    // So a shell knows that its loop is to end, too.
+    (void)std::signal(interrupted.signal, SIG_DFL);
+    (void)std::raise(interrupted.signal);
+    return cli::exit_not_judged;
+  }
+}
+
+bool Verbs::has_scenario(std::string_view word) const {
+  const auto& own = engine_().scenarios;
+  return find_scenario(engine_().problem, word) != nullptr ||
+         std::any_of(own.begin(), own.end(), [&](const RealScenario& one) {
+           return one.scenario.name == word || one.scenario.id == word;
+         });
+}
+
+int Verbs::demo(const cli::EngineOptions& on, cli::DemoOptions options,
+                cli::Terminal& terminal) const {
+  const Offer offer(engine_(), on, options.scenario);
+  return status_of([&] { return live::demo(offer, std::move(options), terminal); });
+}
+
+int Verbs::break_flaw(const cli::EngineOptions& on, const cli::BreakOptions& options,
+                      cli::Terminal& terminal) const {
+  return status_of([&] { return live::break_flaw(Offer(engine_(), on), options, terminal); });
+}
+
+int Verbs::list(const cli::EngineOptions& on, bool json, cli::Terminal& terminal) const {
+  return live::list(Offer(engine_(), on), json, terminal);
+}
+
+}  // namespace dsys::live

@@ -1,0 +1,119 @@
+#include "common/net/http.hpp"
+
+#include "common/core/error.hpp"
+
+#include <fmt/format.h>
+
+#include <cctype>
+#include <cerrno>
+#include <charconv>
+#include <cstring>
+#include <utility>
+
+namespace dsys::net {
+namespace {
+
+constexpr std::string_view line_end = "\r\n";
+constexpr std::string_view empty_line = "\r\n\r\n";
+
+std::uint32_t leading_number(std::string_view text, int base) {
+  while (text.starts_with(' ')) text.remove_prefix(1);
+  std::uint32_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number, base);
+  return number;
+}
+
+void take_head(HttpAnswer& answer, std::string& received) {
+  constexpr std::string_view version = "HTTP/1.";
+  if (!received.starts_with(version.substr(0, received.size()))) {
+    answer = {.status = -1, .is_whole = true};
+    return;
+  }
+  const std::size_t end = received.find(empty_line);
+  if (end == std::string::npos) return;
+  std::string head = received.substr(0, end + line_end.size());
+  received.erase(0, end + empty_line.size());
+  for (char& one : head) one = static_cast<char>(std::tolower(static_cast<unsigned char>(one)));
+  answer.status = static_cast<int>(leading_number(head.substr(version.size() + 1), 10));
+  if (head.find("\r\ntransfer-encoding: chunked") != std::string::npos) return;
+  constexpr std::string_view length = "\r\ncontent-length:";
+  const std::size_t at = head.find(length);
+  answer.length = at == std::string::npos ? 0 : leading_number(head.substr(at + length.size()), 10);
+}
+
+// Behind the last chunk there may be trailers, up to an empty line.
+bool take_chunk(HttpAnswer& answer, std::string& received) {
+  const std::size_t size = leading_number(received, 16);
+  const std::size_t end = received.find(size == 0 ? empty_line : line_end);
+  if (end == std::string::npos || received.size() < end + size + empty_line.size()) return false;
+  answer.body.append(received, end + line_end.size(), size);
+  received.erase(0, end + size + empty_line.size());
+  answer.is_whole = size == 0;
+  return true;
+}
+
+std::string text_answer(std::string_view status, std::string_view body) {
+  return fmt::format(
+      "HTTP/1.1 {}\r\nContent-Type: text/plain; version=0.0.4; charset=utf-8\r\n"
+      "Content-Length: {}\r\nConnection: close\r\n\r\n{}\n",
+      status, body.size() + 1, body);
+}
+
+}  // namespace
+
+void HttpAnswer::take(std::string& received) {
+  if (status == 0) take_head(*this, received);
+  if (status == 0 || is_whole) return;
+  if (!length) {
+    while (!is_whole && take_chunk(*this, received)) {
+    }
+  } else if (received.size() >= *length) {
+    body = received.substr(0, *length);
+    received.erase(0, *length);
+    is_whole = true;
+  }
+}
+
+void HttpClient::post(std::string_view path, std::string_view json) {
+  answer_ = {};
+  stream_.send(
+      fmt::format("POST {} HTTP/1.1\r\nHost: {}\r\nContent-Type: application/json\r\n"
+                  "Content-Length: {}\r\n\r\n{}",
+                  path, host_, json.size(), json));
+}
+
+HttpAnswer& HttpClient::answer() {
+  answer_.take(stream_.received());
+  return answer_;
+}
+
+MetricsServer::MetricsServer(Switchboard& board, std::uint16_t port)
+    : board_(board), port_(take_port(port)) {
+  if (port_.socket.is_open() && listen(port_.socket.number(), SOMAXCONN) == 0) return;
+  throw UsageError(
+      fmt::format("--metrics {}: this port cannot be had ({}); name another, or 0 for any", port,
+                  std::strerror(errno)));
+}
+
+void MetricsServer::serve(const std::function<std::string()>& page) {
+  constexpr std::size_t visitors_max = 64;
+  Descriptor visitor(
+      accept4(port_.socket.number(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
+  if (visitor.is_open()) asking_.emplace_back(board_, std::move(visitor));
+  for (auto next = asking_.begin(); next != asking_.end();) {
+    const auto one = next++;
+    const std::string& request = one->received();
+    if (request.find(empty_line) == std::string::npos) continue;
+    const bool is_known =
+        request.starts_with("GET /metrics ") || request.starts_with("GET /metrics?");
+    one->send(is_known ? text_answer("200 OK", page())
+                       : text_answer("404 Not Found", "There is only GET /metrics."));
+    answered_.splice(answered_.end(), asking_, one);
+  }
+  asking_.remove_if([](const Stream& one) { return !one.is_open(); });
+  answered_.remove_if([](const Stream& one) { return !one.is_open() || one.has_sent_all(); });
+  if (asking_.size() > visitors_max) asking_.pop_front();
+  if (answered_.size() > visitors_max) answered_.pop_front();
+}
+
+}  // namespace dsys::net

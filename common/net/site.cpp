@@ -1,0 +1,113 @@
+#include "common/net/site.hpp"
+
+#include <fmt/format.h>
+
+#include <atomic>
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+#include <utility>
+
+#include <poll.h>
+
+namespace dsys::net {
+namespace {
+
+// Three virtual machines of Java have needed a tenth of it on two busy cores.
+constexpr Duration start_within = 60s;
+constexpr Duration between_looks = 20ms;
+
+std::atomic<int> caught_signal = 0;
+
+bool has_reader_gone() {
+  pollfd output{STDOUT_FILENO, 0, 0};
+  return poll(&output, 1, 0) > 0 && (output.revents & POLLERR) != 0;
+}
+
+}  // namespace
+
+Time real_now() {
+  return std::chrono::steady_clock::now().time_since_epoch();
+}
+
+Site::Site(std::string system) : system_(std::move(system)) {
+  (void)std::signal(SIGCHLD, SIG_DFL);  // if it is ignored, nobody can be waited for
+  for (const int one : {SIGINT, SIGTERM, SIGHUP}) {
+    handlers_before_[one] = std::signal(one, [](int caught) { caught_signal = caught; });
+  }
+  if (handlers_before_[SIGHUP] == SIG_IGN) (void)std::signal(SIGHUP, SIG_IGN);  // nohup
+}
+
+Site::~Site() {
+  for (auto& [seat, server] : servers_) server.kill();  // side by side
+  servers_.clear();
+  folder_.reset();
+  for (const auto& [one, handler] : handlers_before_) (void)std::signal(one, handler);
+}
+
+const Folder& Site::folder() {
+  return folder_ ? *folder_ : folder_.emplace();
+}
+
+void Site::need_room(std::uintmax_t megabytes) {
+  const std::uintmax_t room = folder().free_megabytes();
+  if (room >= megabytes) return;
+  throw Failure(fmt::format(
+      "no room: {} needs {} MB in {}, where {} are free; set TMPDIR to a folder with more", system_,
+      megabytes, std::filesystem::path(folder().path()).parent_path().string(), room));
+}
+
+Address Site::take_address() {
+  const Port& port = ports_.emplace_back(take_port());
+  if (port.socket.is_open()) return port.address;
+  throw Failure(fmt::format("no port of 127.0.0.1 can be had ({})", std::strerror(errno)));
+}
+
+void Site::add_server(NodeId seat, std::vector<std::string> words) {
+  servers_.try_emplace(seat, folder(), to_string(seat), std::move(words));
+}
+
+void Site::start_servers() {
+  for (auto& [seat, server] : servers_) server.start();
+}
+
+void Site::wait(Duration at_most) {
+  board_.exchange(at_most);
+  if (const int signal = caught_signal.exchange(0)) throw Interrupted{signal};
+  if (has_reader_ && has_reader_gone()) {
+    has_reader_ = false;  // told once: there may be something to tidy up yet
+    throw Interrupted{SIGPIPE};
+  }
+  for (auto& [seat, server] : servers_) {
+    const std::optional<int> status = server.ending();
+    if (status) throw Failure(fmt::format("{} ({}) {}", system_, seat, server.obituary(*status)));
+  }
+}
+
+bool Site::wait_until(const std::function<bool()>& is_done, Duration at_most) {
+  const Time end = real_now() + at_most;
+  while (!is_done()) {
+    if (real_now() >= end) return false;
+    wait(between_looks);
+  }
+  return true;
+}
+
+void Site::wait_until_ready(const std::function<bool()>& is_ready) {
+  if (wait_until(is_ready, start_within)) return;
+  throw Failure(fmt::format("{} has started, but is not ready after {}; is the machine very busy?",
+                            system_, to_string(start_within)));
+}
+
+std::string Site::run_tool(std::vector<std::string> words) {
+  Process tool(folder(), "tool", std::move(words));
+  tool.start();
+  std::optional<int> status;
+  wait_until_ready([&] { return (status = tool.ending()).has_value(); });
+  if (*status != 0) throw Failure(fmt::format("{} {}", system_, tool.obituary(*status)));
+  return tool.output();
+}
+
+}  // namespace dsys::net

@@ -1,0 +1,61 @@
+// All that one run has outside its world: a folder, ports, servers and connections. With the site
+// they are gone. While there is one, Ctrl-C ends its next wait, and not the program.
+#pragma once
+
+#include "common/core/node_id.hpp"
+#include "common/net/failure.hpp"
+#include "common/net/process.hpp"
+#include "common/net/stream.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::net {
+
+// The machine's monotonic clock.
+Time real_now();
+
+class Site {
+ public:
+  explicit Site(std::string system);  // its name, for the user: "etcd"
+  Site(const Site&) = delete;
+  Site& operator=(const Site&) = delete;
+  ~Site();
+
+  Switchboard& board() { return board_; }
+  const Folder& folder();
+  void need_room(std::uintmax_t megabytes);  // throws Failure
+  Address take_address();                    // of the loopback interface, for a server
+
+  // The process that is killed, started again and paused with this seat of the world.
+  void add_server(NodeId seat, std::vector<std::string> words);
+  std::map<NodeId, Process>& servers() { return servers_; }
+  void start_servers();
+
+  // All waits throw Interrupted, and Failure if a server has ended by itself.
+
+  // Until a connection has something, or that time has passed.
+  void wait(Duration at_most);
+  // False if that has not come about within the time.
+  bool wait_until(const std::function<bool()>& is_done, Duration at_most);
+  // Asks again and again, a moment apart; throws Failure after a minute.
+  void wait_until_ready(const std::function<bool()>& is_ready);
+  // Runs a tool to its end, and gives what it has printed. Throws Failure unless it succeeds.
+  std::string run_tool(std::vector<std::string> words);
+
+ private:
+  std::string system_;
+  std::map<int, void (*)(int)> handlers_before_;
+  bool has_reader_ = true;  // of our standard output
+  Switchboard board_;
+  std::optional<Folder> folder_;
+  std::vector<Port> ports_;
+  std::map<NodeId, Process> servers_;
+};
+
+}  // namespace dsys::net

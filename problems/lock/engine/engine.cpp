@@ -1,0 +1,115 @@
+#include "problems/lock/engine/engine.hpp"
+
+#include "problems/lock/engine/store_seat.hpp"
+#include "problems/lock/scenarios/cast.hpp"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace dsys::lock {
+namespace {
+
+class LockVenue final : public live::Venue {
+ public:
+  LockVenue(net::Site& site, const live::Setting& setting, const Scenario& scenario)
+      : etcd_(site, setting, LockConfig{}.store),
+        habits_{.is_shared = !setting.is_own(), .forgets_at_once = scenario.name == "compaction"} {}
+
+  NodeFactory take(NodeId seat) override {
+    if (seat != LockConfig{}.store) return nullptr;
+    return [this] { return std::make_unique<StoreSeat>(etcd_, *witness_, habits_); };
+  }
+  std::string who() const override {
+    return "n1, n2, ... are clients; r1 is the resource, a counter that checks fencing tokens. " +
+           etcd_.who();
+  }
+  void open() override {
+    etcd_.open();
+    witness_.emplace(etcd_.first_revision());
+  }
+  std::optional<NodeId> leader() const override { return etcd_.leader(); }
+  void tidy_up() override { etcd_.tidy_up(); }
+
+ private:
+  live::Etcd etcd_;
+  StoreSeat::Habits habits_;
+  std::optional<Witness> witness_;
+};
+
+// n1 works for eight seconds, which is longer than its lease; the others wait.
+Cast owner_at_work(const Players& implementation, unsigned nodes) {
+  auto all = clients(nodes, 300ms);
+  all[0].increments = 8;
+  all[0].work = 1s;
+  return cast_of(implementation, all);
+}
+
+Scenario leader_dies_scenario() {
+  return {
+      .id = "LK-SC10",
+      .name = "leader-dies",
+      .title = "the leading member of etcd is killed while the lock is held",
+      .look_for = "the other two elect a leader; the owner keeps its lease, its key and its token",
+      .nodes = 2,
+      .nodes_min = 2,
+      .length = 30s,
+      .script = {"when n1 emits Acquired say n1 has work for 8 s; its lease lasts 5 s",
+                 "after 1800ms crash leader"},
+      .properties = safety_and({"LK-W2"}),
+      .cast = owner_at_work};
+}
+
+Scenario quorum_lost_scenario() {
+  return {
+      .id = "LK-SC10.2",
+      .name = "quorum-lost",
+      .title = "two of three members of etcd are killed while the lock is held",
+      .look_for = "the owner stops by its own clock; nobody gets the lock until a majority is back",
+      .nodes = 2,
+      .nodes_min = 2,
+      .length = 45s,
+      .script = {"when n1 emits Acquired crash e2", "crash e3", "after 8s restart e2"},
+      .properties = safety_and({"LK-W2"}),
+      .cast = owner_at_work};
+}
+
+std::vector<live::RealFlaw> real_flaws() {
+  return {{"lock.no-fencing", {"LK-S8", "late-write"}},
+          {"lock.unconditional-put", {"LK-S1", "contention"}},
+          {"lock.exists-check", {"LK-S1", "contention"}},
+          {"lock.check-then-set", {"LK-S1", "contention"}},
+          {"lock.no-recheck", {"LK-S5", "expired-waiter"}},
+          {"lock.retry-new-key", {"LK-S7", "lost-replies"}},
+          {"lock.no-lease", {"LK-S5", "holder-crash"}},
+          {"lock.lease-from-receipt", {"LK-S6", "slow-renewal"}},
+          {"lock.wall-clock", {"LK-S6", "wall-clock"}},
+          {"lock.loss-unsaid", {"LK-S9", "slow-renewal"}},
+          {"lock.write-anew", {"LK-S11", "slow-answers"}},
+          {"lock.release-unsaid", {"LK-S10", "release"}},
+          {"lock.delete-foreign", {"LK-S4", "late-release"}},
+          {"lock.token-random", {"LK-S3", "contention"}},
+          {"lock.fence-writes-only", {"LK-S2", "pause"}},
+          {"lock.fence-strict", {"LK-S2", "contention"}}};
+}
+
+}  // namespace
+
+const live::Engine& engine() {
+  static const live::Engine on_etcd{
+      .problem = problem(),
+      .parts = parts(),
+      .members = {1, 3},
+      .takes_endpoints = true,
+      .scenarios = {{leader_dies_scenario(), 3}, {quorum_lost_scenario(), 3}},
+      .default_scenario = "tour",
+      .cluster_scenario = "leader-dies",
+      .not_played = {{{"lock.async-replica"}, "it is the flaw of a store that etcd is not"}},
+      .not_played_at_endpoints = {{{"compaction"}, "it would compact the keys of others, too"}},
+      .flaws = real_flaws(),
+      .make_venue = live::venue_of<LockVenue>};
+  return on_etcd;
+}
+
+}  // namespace dsys::lock

@@ -1,0 +1,10 @@
+// The lock on a real etcd.
+#pragma once
+
+#include "common/live/engine.hpp"
+
+namespace dsys::lock {
+
+const live::Engine& engine();
+
+}  // namespace dsys::lock
