@@ -1,0 +1,148 @@
+#include "problems/queue/engine/engine.hpp"
+
+#include "problems/queue/engine/broker_seat.hpp"
+#include "problems/queue/engine/controller_seat.hpp"
+#include "problems/queue/engine/group_seat.hpp"
+#include "problems/queue/engine/scenarios.hpp"
+#include "problems/queue/scenarios/cast.hpp"
+
+#include <fmt/format.h>
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace dsys::queue {
+namespace {
+
+class QueueVenue final : public live::Venue {
+ public:
+  QueueVenue(net::Site& site, const live::Setting& setting, const Scenario& scenario)
+      : server_(site, setting.installation),
+        staging_(staging_of(scenario.name)),
+        controller_{.listeners = {node_id('r', 1)}, .grows_at = staging_.grows_at},
+        group_{.tells_commits = staging_.tells_commits} {}
+
+  NodeFactory configure(NodeId self, const Value& value, const Implementation& given) override {
+    DSYS_ASSERT(value.type == &type_of_values<QueueConfig>());
+    QueueConfig config = *static_cast<const QueueConfig*>(value.address);
+    const bool is_client = config.controller != NodeId{} && config.role != Role::broker;
+    if (!is_client) return given(self, config);
+    // Kafka counts on a connection that keeps the order and loses no single answer: it takes any
+    // sequence for a producer's first, and knows only the last five again. Our network is none,
+    // and with several under way a record could be refused for ever.
+    config.in_flight_max = 1;
+    controller_.listeners.push_back(self);
+    controller_.partitions = config.partitions;
+    if (config_.role != Role::consumer) config_ = config;
+    return [this, self, make = given(self, config)] {
+      broker_.started.insert(self);
+      return make();
+    };
+  }
+
+  NodeFactory take(NodeId seat) override {
+    if (seat == kafka_broker) return seat_of<BrokerSeat>(broker_);
+    if (seat == config_.controller) return seat_of<ControllerSeat>(controller_);
+    if (seat == config_.coordinator) return seat_of<GroupSeat>(group_);
+    return nullptr;
+  }
+
+  std::string who() const override {
+    if (config_.role == Role::producer) {
+      return fmt::format("Producers write to one Kafka, at {}: it is broker b1 and controller k1.",
+                         server_.address().text);
+    }
+    return fmt::format(
+        "n1, n2, ... are consumers; their work has its effect in the store s1. One Kafka, at {}, "
+        "is broker b1 and coordinator g1; it waits {} for a silent consumer.",
+        server_.address().text, to_string(kafka_session_timeout));
+  }
+
+  void open() override { server_.open(config_.partitions, staging_.deleted); }
+
+ private:
+  template <typename Seat>
+  NodeFactory seat_of(typename Seat::Memory& memory) {
+    return [this, &memory] { return std::make_unique<Seat>(server_, memory); };
+  }
+
+  KafkaServer server_;
+  Staging staging_;
+  QueueConfig config_{.role = Role::producer};  // a consumer's, if there is one
+  BrokerSeat::Memory broker_;
+  ControllerSeat::Memory controller_;
+  GroupSeat::Memory group_;
+};
+
+// QU-S7 has two halves. That a commit is not late it checks at timers and at the end, and a real
+// machine may stall. The other half holds at any speed.
+struct OffsetsAreNotAhead {
+  static constexpr std::string_view id = "QU-S7";
+  std::unique_ptr<check::Judge> whole =
+      problem::properties_named(parts().properties, {id}).at(0).make_judge();
+
+  std::optional<std::string> observe(const Event& event) const {
+    return event.kind == EventKind::timer ? std::nullopt : whole->observe(event);
+  }
+};
+
+problem::Parts parts_for_kafka() {
+  problem::Parts all = parts();
+  all.scenarios = scenarios_for_kafka();
+  for (Property& one : all.properties) {
+    if (one.text.id != OffsetsAreNotAhead::id) continue;
+    one = check::always<OffsetsAreNotAhead>(
+        {one.text.id, "Offsets (not ahead)", one.text.sentence, one.text.source});
+  }
+  return all;
+}
+
+std::vector<live::SetAside> not_played_on_kafka() {
+  Ids of_brokers{"queue.reorder-inflight", "queue.no-fence",      "queue.read-above-hw",
+                 "queue.alone-in-sync",    "queue.waits-for-all", "queue.unclean-leader"};
+  for (const Scenario& one : broker_scenarios()) of_brokers.push_back(one.name);
+  return {{of_brokers, "the broker is under test there, and here Kafka is the broker"},
+          {{"acknowledged", "few-in-sync", "queue.acks-one"}, "it takes three brokers"},
+          {{"visibility", "queue.visibility-too-short"}, "its queue is no log"},
+          {{"transaction", "queue.no-transaction", "queue.read-uncommitted"},
+           "dsys does not speak the transactions of Kafka's protocol"},
+          {{"queue.no-commit", "queue.commit-off-by-one"},
+           "only a limit of time tells a commit that is missing from one that is late"}};
+}
+
+std::vector<live::RealFlaw> flaws_on_kafka() {
+  return {{"queue.not-idempotent", {"QU-S5", "worker-dies"}},
+          {"queue.newest-after-produce", {"QU-S7", "share"}},
+          {"queue.commit-first", {"QU-S7", "worker-dies"}},
+          {"queue.async-autocommit", {"QU-S7", "worker-dies"}},
+          {"queue.commit-gap", {"QU-S7", "overload"}},
+          {"queue.parallel-keys", {"QU-S10", "poison"}},
+          {"queue.poison-loop", {"QU-L2", "poison"}},
+          {"queue.unbounded-buffer", {"QU-L3", "overload"}},
+          {"queue.all-partitions", {"QU-S6", "share"}},
+          {"queue.zombie-consumer", {"QU-S6", "zombie"}},
+          {"queue.retry-duplicate", {"QU-S2", "lost-answers"}},
+          {"queue.zombie-producer", {"QU-S11", "successor"}},
+          {"queue.grow-partitions", {"QU-S3", "grow"}}};
+}
+
+}  // namespace
+
+const live::Engine& engine() {
+  static const problem::Parts fitted = parts_for_kafka();
+  static const live::Engine on_kafka{
+      .problem = problem(),
+      .parts = fitted,
+      .scenarios = {{broker_dies_scenario()}},
+      .default_scenario = "worker-dies",
+      .not_judged = {{{"QU-S12", "QU-L5"}, "one broker has no followers"},
+                     {{"QU-L8"}, "a real machine may stall for longer than three heartbeats"}},
+      .not_played = not_played_on_kafka(),
+      .flaws = flaws_on_kafka(),
+      .make_venue = live::venue_of<QueueVenue>};
+  return on_kafka;
+}
+
+}  // namespace dsys::queue

@@ -1,0 +1,10 @@
+// The queue's producers and consumers on a real Kafka.
+#pragma once
+
+#include "common/live/engine.hpp"
+
+namespace dsys::queue {
+
+const live::Engine& engine();
+
+}  // namespace dsys::queue
