@@ -66,9 +66,7 @@ class SlowNode final : public Node {
     AnyContext slow(moment, context.random(), context.effects());
     handler(slow);
     for (Effect& effect : context.effects()) {
-      auto* const timer = std::get_if<SetTimer>(&effect);
-      if (timer == nullptr) continue;
-      timer->after = std::clamp(timer->after, Duration{}, Duration::max() / slowdown) * slowdown;
+      if (auto* const timer = std::get_if<SetTimer>(&effect)) timer->after *= slowdown;
     }
   }
 
