@@ -1,5 +1,5 @@
 """The program on real systems, as a user runs it. `scripts/check live` runs these tests, and
-`scripts/check engines` also those that are marked `long`. DSYS names the program."""
+`scripts/check engines` also those that are marked `long` or `rounds`. DSYS names the program."""
 
 import os
 
@@ -9,6 +9,7 @@ from program import Program
 
 def pytest_configure(config):
     config.addinivalue_line("markers", "long: only for scripts/check engines")
+    config.addinivalue_line("markers", "rounds: the same, and it prints what it has counted")
 
 
 @pytest.fixture

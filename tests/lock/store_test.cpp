@@ -102,6 +102,7 @@ TEST_CASE("each target and each result of a comparison is looked at") {
   CHECK(holds({.key = "a", .create_revision = 2}));
   CHECK(holds({.key = "a", .target = CompareTarget::mod, .mod_revision = 3}));
   CHECK(holds({.key = "a", .target = CompareTarget::value, .value = "value"}));
+  CHECK_FALSE(holds({.key = "missing", .target = CompareTarget::value}));
   CHECK(holds({.key = "a", .target = CompareTarget::lease, .lease = lease}));
   CHECK(holds({.key = "a", .result = CompareResult::greater, .create_revision = 1}));
   CHECK(holds({.key = "a", .result = CompareResult::less, .create_revision = 3}));
@@ -206,11 +207,34 @@ TEST_CASE("a watch from before a compaction is canceled, and says from where one
   store.put("a");
   store.put("a");
   store.deliver(n1, CompactionRequest{3});
+  store.deliver(n2, WatchCreateRequest{1, "a", {}, 2});
+  const auto answers = store.all_sent<WatchResponse>();
+  REQUIRE(answers.size() == 2);
+  CHECK(answers[0].created);
+  CHECK(answers[1].canceled);
+  CHECK(answers[1].compact_revision == 3);
   store.deliver(n2, WatchCreateRequest{1, "a", {}, 3});
-  CHECK(store.sent<WatchResponse>()->canceled);
-  CHECK(store.sent<WatchResponse>()->compact_revision == 3);
-  store.deliver(n2, WatchCreateRequest{1, "a", {}, 4});
-  CHECK(store.all_sent<WatchResponse>().back().events.size() == 1);
+  CHECK(store.all_sent<WatchResponse>().back().events.size() == 2);
+}
+
+TEST_CASE("a sort target without an order ascends, and a zero byte is no end") {
+  StoreBench store;
+  store.put("b");
+  store.put("a");
+  store.deliver(
+      n1,
+      RangeRequest{.key = "a", .range_end = {'\0'}, .limit = 1, .sort_target = SortTarget::create});
+  CHECK(store.sent<RangeResponse>()->kvs.at(0).key == "b");
+}
+
+TEST_CASE("a transaction that would change a key twice is refused, whichever list is done") {
+  StoreBench store;
+  store.deliver(n1, TxnRequest{.success = {put_of("a"), put_of("a")}});
+  CHECK(store.sent<TxnResponse>()->error == duplicate_key);
+  const RequestOp removal{.request = RequestKind::delete_range, .key = "a", .range_end = "c"};
+  store.deliver(n1, TxnRequest{.success = {put_of("a")}, .failure = {removal, put_of("b")}});
+  CHECK(store.sent<TxnResponse>()->error == duplicate_key);
+  CHECK(store.node.keys.empty());
 }
 
 TEST_CASE("nothing that the store has answered is lost with its memory") {

@@ -75,6 +75,21 @@ Scenario quorum_lost_scenario() {
       .cast = owner_at_work};
 }
 
+Scenario busy_cluster_scenario() {
+  return {.id = "LK-SC10.3",
+          .name = "busy-cluster",
+          .title = "a member of etcd is killed while five clients add to the counter by turns",
+          .look_for = "requests that it took with it are repeated, and no increment is lost",
+          .nodes = 5,
+          .nodes_min = 2,
+          .length = 60s,
+          .script = {"when n2 emits Released crash leader"},
+          .properties = safety_and({"LK-W2"}),
+          .cast = [](const Players& implementation, unsigned nodes) {
+            return cast_of(implementation, clients(nodes, 3ms, {.rounds = 2, .increments = 2}));
+          }};
+}
+
 std::vector<live::RealFlaw> real_flaws() {
   return {{"lock.no-fencing", {"LK-S8", "late-write"}},
           {"lock.unconditional-put", {"LK-S1", "contention"}},
@@ -102,7 +117,9 @@ const live::Engine& engine() {
       .parts = parts(),
       .members = {1, 3},
       .takes_endpoints = true,
-      .scenarios = {{leader_dies_scenario(), 3}, {quorum_lost_scenario(), 3}},
+      .scenarios = {{leader_dies_scenario(), 3},
+                    {quorum_lost_scenario(), 3},
+                    {busy_cluster_scenario(), 3}},
       .default_scenario = "tour",
       .cluster_scenario = "leader-dies",
       .not_played = {{{"lock.async-replica"}, "it is the flaw of a store that etcd is not"}},

@@ -122,6 +122,9 @@ void Witness::tell_removal(LockContext& context, const WatchEvent& change) {
     cause = author->request.as<LeaseRevokeRequest>() != nullptr ? Cause::revoked : Cause::deleted;
   context.emit(KeyRemoved{kv.key, kv.create_revision, change.kv.mod_revision, cause,
                           author == nullptr ? NodeId{} : author->client});
+  if (cause == Cause::revoked && author->state == Attempt::State::in_doubt) {  // or it has expired
+    context.note("the lease of {} ends, and its key goes", author->client);
+  }
   if (cause != Cause::deleted) tell_end(context, kv.lease, cause);
 }
 

@@ -174,7 +174,6 @@ void Store::handle(LockContext& context, NodeId from, const WatchCreateRequest& 
                WatchResponse{.watch_id = message.watch_id, .revision = revision, .created = true});
   if (message.start_revision != 0 && message.start_revision < compact_revision) {
     return context.send(from, WatchResponse{.watch_id = message.watch_id,
-                                            .revision = revision,
                                             .canceled = true,
                                             .compact_revision = compact_revision});
   }

@@ -236,7 +236,7 @@ DSYS_DESCRIBE(WatchCancelRequest, watch_id)
 
 struct WatchResponse {
   Call watch_id = 0;
-  Revision revision = 0;
+  Revision revision = 0;          // 0 if it is canceled
   bool created = false;           // the first answer to a WatchCreateRequest
   bool canceled = false;          // no more will come ...
   Revision compact_revision = 0;  // ... because what came before this has been forgotten

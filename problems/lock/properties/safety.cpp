@@ -95,6 +95,12 @@ struct NobodyEntersWithoutKey {
     if (own == 0) {
       return fmt::format("{} reports the lock as acquired, and has never had a key", event.node);
     }
+    if (ledger.keys.at(own).lease == 0 && lease != 0) {
+      return fmt::format(
+          "{} reports the lock as acquired, but its key hangs on no lease: after a crash it would "
+          "stay for ever",
+          event.node);
+    }
     if (ledger.keys.at(own).lease != lease) {
       return fmt::format(
           "{} reports the lock as acquired in the session of lease {}, but its key of revision {} "

@@ -1,0 +1,71 @@
+// To whom the judges of the lock are told to put a change in a real etcd down.
+#include "problems/lock/engine/witness.hpp"
+#include "common/check/flaw.hpp"
+#include "tests/problem/names.hpp"
+
+#include <doctest/doctest.h>
+
+#include <optional>
+
+namespace dsys::lock {
+namespace {
+
+// The key of n1 has been put at revision 2.
+struct WitnessBench {
+  Witness witness{1};
+
+  WitnessBench() {
+    answer(witness.attempt(n1, PutRequest{1, "a", "", 7}), PutResponse{}, 2);
+    witness.see({WatchEventType::put, {"a", "", 2, 2, 1, 7}});
+    REQUIRE(told<KeyCreated>().value().client == n1);
+  }
+
+  static void answer(Attempt& attempt, const LockProtocol::Message& message, Revision revision) {
+    attempt.state = Attempt::State::answered;
+    attempt.answer = message;
+    attempt.answered_at = revision;
+  }
+
+  void see_removal() { witness.see({WatchEventType::remove, {.key = "a", .mod_revision = 3}}); }
+
+  template <typename Output>
+  std::optional<Output> told() {
+    const Moment moment;
+    Random random{1};
+    Effects effects;
+    LockContext context(moment, random, effects);
+    witness.tell(context);
+    for (const Effect& effect : effects) {
+      if (const auto* const output = check::emitted<Output>(effect)) return *output;
+    }
+    return std::nullopt;
+  }
+};
+
+}  // namespace
+
+TEST_CASE_FIXTURE(WitnessBench, "a removal that overtakes its answer waits for it") {
+  Attempt& in_vain = witness.attempt(n1, DeleteRangeRequest{2, "a", ""});
+  Attempt& foreign = witness.attempt(n2, DeleteRangeRequest{2, "a", "b"});
+  see_removal();
+  answer(in_vain, DeleteRangeResponse{.deleted = 0}, 3);
+  CHECK_FALSE(told<KeyRemoved>().has_value());
+  CHECK(witness.told() == 2);
+  answer(foreign, DeleteRangeResponse{.deleted = 1}, 3);
+  CHECK(told<KeyRemoved>().value().client == n2);
+  CHECK(witness.told() == 3);
+}
+
+TEST_CASE_FIXTURE(WitnessBench, "nobody is accused of a removal by a request that had no answer") {
+  witness.attempt(n2, DeleteRangeRequest{2, "a", ""}).state = Attempt::State::in_doubt;
+  see_removal();
+  CHECK(told<KeyRemoved>().value().cause == Cause::expired);
+}
+
+TEST_CASE_FIXTURE(WitnessBench, "a revocation whose answer died with a member is no expiry") {
+  witness.attempt(n1, LeaseRevokeRequest{2, 7}).state = Attempt::State::in_doubt;
+  see_removal();
+  CHECK(told<KeyRemoved>().value().cause == Cause::revoked);
+}
+
+}  // namespace dsys::lock
