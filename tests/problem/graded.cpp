@@ -1,5 +1,5 @@
 // The asserts of graded_test.cpp.in: what a problem's grading, its searches and its shrunk stories
-// come to. The tables in each problem's README are made here: DSYS_UPDATE_GOLDEN=1 writes them.
+// come to. The tables in tests/NAME/README.md are made here: DSYS_UPDATE_GOLDEN=1 writes them.
 #include "tests/problem/graded.hpp"
 
 #include "common/cli/grade.hpp"
@@ -230,7 +230,7 @@ void check_rubric(const problem::Problem& problem) {
 void check_matrix(const problem::Problem& problem) {
   check_losers(problem, losers_of(problem));
   check_stories(problem);
-  check_written(problem, "matrix", table_of(problem));
+  check_written(fmt::format("tests/{}", problem.name), "matrix", table_of(problem));
 }
 
 void check_searches(const problem::Problem& problem) {
@@ -258,7 +258,7 @@ void check_searches(const problem::Problem& problem) {
     CHECK(timed.explored.outcome.counts.cut_off == 0);
     table += row("the reference", one.name, "nothing", timed);
   }
-  check_written(problem, "searches", table, Measured::last_column);
+  check_written(fmt::format("tests/{}", problem.name), "searches", table, Measured::last_column);
 }
 
 void check_paths(const problem::Problem& problem) {

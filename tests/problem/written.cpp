@@ -23,9 +23,9 @@ std::string without_last_column(const std::string& table) {
 
 }  // namespace
 
-void check_written(const problem::Problem& problem, const std::string& name,
-                   const std::string& table, Measured measured) {
-  const std::string path = fmt::format("{}/problems/{}/README.md", DSYS_SOURCE, problem.name);
+void check_written(const std::string& folder, const std::string& name, const std::string& table,
+                   Measured measured) {
+  const std::string path = fmt::format("{}/{}/README.md", DSYS_SOURCE, folder);
   std::stringstream text;
   text << std::ifstream(path).rdbuf();
   std::string readme = text.str();
