@@ -18,7 +18,7 @@ constexpr std::string_view base64_digits =
 constexpr std::string_view zero_byte{"\0", 1};
 constexpr std::int64_t leases_max = 1 << 24;
 constexpr std::uintmax_t member_megabytes = 140;  // it lays out two files of its log at once
-constexpr Duration probe_interval = 100ms;
+constexpr Duration probe_interval = 250ms;
 constexpr Duration probe_timeout = 1s;
 constexpr Duration answer_timeout = 5s;
 
