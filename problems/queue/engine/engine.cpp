@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace dsys::queue {
@@ -120,7 +121,7 @@ std::vector<live::RealFlaw> flaws_on_kafka() {
           {"queue.commit-gap", {"QU-S7", "overload"}},
           {"queue.parallel-keys", {"QU-S10", "poison"}},
           {"queue.poison-loop", {"QU-L2", "poison"}},
-          {"queue.unbounded-buffer", {"QU-L3", "overload"}},
+          {"queue.unbounded-buffer", {"QU-L3", "flood"}},
           {"queue.all-partitions", {"QU-S6", "share"}},
           {"queue.zombie-consumer", {"QU-S6", "zombie"}},
           {"queue.retry-duplicate", {"QU-S2", "lost-answers"}},
