@@ -1,6 +1,7 @@
 #include "problems/service/parts.hpp"
 
 #include "common/check/judging.hpp"
+#include "problems/service/exhibit/grpc.hpp"
 #include "problems/service/exhibit/metrics.hpp"
 #include "problems/service/exhibit/storm.hpp"
 
@@ -50,7 +51,8 @@ const problem::Problem& problem() {
                                              Tally, Given, Charged>,
        .demo_is_a_run = true,
        .rubric = rubric(),
-       .own_demo = storm_demo()},
+       .own_demo = storm_demo(),
+       .own_verbs = {grpc_verb()}},
       parts());
   return described;
 }
