@@ -27,6 +27,7 @@ class Metrics final : public check::Summary {
     }
     CallerBook* const book = books_.open(event);
     if (book == nullptr) return;
+    if (check::is_boot(event)) begin_series(labels_of(event.node, *book));
     if (const Request* const request = book->request_of(event)) count(event, *book, *request);
     book->enter(event);
   }
@@ -38,6 +39,15 @@ class Metrics final : public check::Summary {
   }
 
  private:
+  // Without a series at zero a ratio has no value until the first failure, and rate() misses that.
+  void begin_series(const std::string& labels) {
+    for (const Status code : {Status::ok, Status::unavailable, Status::unknown}) {
+      requests_.add(fmt::format(R"({},code="{}")", labels, enumerator_name(code)), 0);
+    }
+    for (const Status reason : {Status::refused, Status::timed_out}) {
+      retries_.add(fmt::format(R"({},reason="{}")", labels, enumerator_name(reason)), 0);
+    }
+  }
   // A call or an answer leaves: the attempt before it is over.
   void count(const Event& event, const CallerBook& book, const Request& request) {
     const std::string labels = labels_of(event.node, book);

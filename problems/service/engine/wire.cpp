@@ -1,0 +1,108 @@
+#include "problems/service/engine/wire.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+namespace dsys::service {
+namespace {
+
+constexpr Revision revision_max = INT64_MAX - 1;  // etcd's have a sign, and a watch names the next
+
+// Those of a service whose ids follow this one.
+std::string keys_after(const live::EtcdSpace& space, std::string_view service,
+                       const InstanceId& id) {
+  std::string end = key_of(service, "");
+  ++end.back();
+  return space.keys(key_of(service, id) + '\0', end);
+}
+
+Instance instance_in(const live::EtcdSpace& space, const Datum& key_value) {
+  return {id_in_key(space.key_in(key_value)),
+          parse_node_id(live::bytes_in(key_value, "value")).value_or(NodeId{})};
+}
+
+// etcd tells each event, and a caller is told the difference: to come and go is none.
+void add_event(const live::EtcdSpace& space, const Datum& event, Changes& changes) {
+  const Datum key_value = event.member("kv").value_or(event);
+  const Instance instance = instance_in(space, key_value);
+  changes.revision = static_cast<Revision>(live::number_in(key_value, "mod_revision"));
+  if (is_removal(event)) {
+    const auto is_it = [&](const Instance& one) { return one.id == instance.id; };
+    if (std::erase_if(changes.joined, is_it) == 0) changes.left.push_back(instance.id);
+    return;
+  }
+  const bool is_new = live::number_in(key_value, "version") == 1;
+  if (is_new && std::erase(changes.left, instance.id) == 0) changes.joined.push_back(instance);
+}
+
+}  // namespace
+
+// A slash in a name would put one service into the range of another.
+std::string key_of(std::string_view service, std::string_view id) {
+  std::string key;
+  for (const char letter : service) {
+    key += letter == '/' ? "%2F" : letter == '%' ? "%25" : std::string(1, letter);
+  }
+  return key.append("/").append(id);
+}
+
+InstanceId id_in_key(std::string_view key) {
+  return InstanceId(key.substr(key.find('/') + 1));
+}
+
+std::string put_request(const live::EtcdSpace& space, const Registration& registration,
+                        std::int64_t lease) {
+  return fmt::format(R"({{{},"value":"{}","lease":"{}"}})",
+                     space.keys(key_of(registration.service, registration.instance.id)),
+                     live::base64(to_string(registration.instance.address)), space.lease(lease));
+}
+
+std::string range_request(const live::EtcdSpace& space, const Lookup& lookup) {
+  return fmt::format(R"({{{},"revision":"{}","limit":"{}"}})",
+                     keys_after(space, lookup.service, lookup.after),
+                     std::min(lookup.revision, revision_max), lookup.limit);
+}
+
+std::string watch_request(std::string_view keys, Revision after) {
+  return fmt::format(R"({{"create_request":{{{},"start_revision":"{}"}}}})", keys,
+                     after == 0 ? 0 : std::min(after, revision_max) + 1);
+}
+
+std::string watch_request(const live::EtcdSpace& space, const Watch& watch) {
+  return watch_request(keys_after(space, watch.service, ""), watch.revision);
+}
+
+std::optional<ServiceProtocol::Message> lookup_answer(const live::EtcdSpace& space,
+                                                      const Lookup& lookup, const Datum& said) {
+  // It "has been compacted", or "is a future revision".
+  if (live::error_in(said).starts_with("mvcc: required revision")) {
+    return Compacted{lookup.service, lookup.revision};
+  }
+  const auto latest = static_cast<Revision>(live::revision_in(said));
+  if (latest == 0) return std::nullopt;
+  Instances list{.service = lookup.service,
+                 .revision = lookup.revision == 0 ? latest : lookup.revision,
+                 .is_last = !live::is_set_in(said, "more")};
+  for (const Datum& one : live::list_in(said, "kvs")) {
+    list.instances.push_back(instance_in(space, one));
+  }
+  return list;
+}
+
+std::optional<ServiceProtocol::Message> watch_answer(const live::EtcdSpace& space, Watch& watch,
+                                                     const Datum& said) {
+  if (live::is_set_in(said, "canceled")) return Compacted{watch.service, watch.revision};
+  if (watch.revision == 0) watch.revision = static_cast<Revision>(live::revision_in(said));
+  Changes changes{.service = watch.service, .since = watch.revision};
+  for (const Datum& event : live::list_in(said, "events")) add_event(space, event, changes);
+  if (changes.joined.empty() && changes.left.empty()) return std::nullopt;
+  return changes;
+}
+
+bool is_removal(const Datum& event) {
+  return event.member("type").value_or(event).word() == "DELETE";
+}
+
+}  // namespace dsys::service
