@@ -39,7 +39,7 @@ struct Outcome {
 std::string library_version();
 std::string service_config(const Plan& plan);
 
-// Throws std::runtime_error if the server cannot be started or reached.
+// Throws, with one line for the user, if the server cannot be started or reached.
 Outcome charge(const Plan& plan);
 
 }  // namespace dsys::rpc

@@ -59,7 +59,7 @@ run(Curious)
 def sent(run, node, kind):
     """The fields of these messages, with the receiver as `to`."""
     return [
-        one["fields"] | {"to": one["peer"]}
+        one["content"] | {"to": one["peer"]}
         for one in run["trace"]
         if (one["event"], one.get("node"), one.get("type")) == ("send", node, kind)
     ]
