@@ -113,6 +113,10 @@ struct Engine {
   // All three outlive the venue.
   std::unique_ptr<Venue> (*make_venue)(net::Site& site, const Setting& setting,
                                        const sim::Scenario& scenario) = nullptr;
+
+  // After a stall of the machine the world catches up, and no timer is late on its clock. For nodes
+  // that are judged to the millisecond; not for those that must reckon with the system's clock.
+  bool is_punctual = false;
 };
 
 template <typename Kind>

@@ -175,23 +175,40 @@ class LiveRun final : public check::Stage, public Observer {
   void play_in_real_time(sim::World& world, Duration length) {
     const Time begin = net::real_now();
     const auto now = [begin] { return net::real_now() - begin; };
-    const auto goes_on = [&] { return !world.is_stopped() && !world.exhausted(); };
     name_leader(world);
     world.start();
     Time busy_at{};
-    while (goes_on() && now() < length) {
+    while (goes_on(world) && now() < length) {
       site_.wait(std::min(world.next().value_or(length) - now(), look_interval));
-      world.pass_to(now());
-      look_outside(world);
-      for (const Time due = now(); goes_on() && world.next().value_or(Time::max()) <= due;) {
-        world.pass_to(now());
-        world.step();
-      }
+      offer_.engine.is_punctual ? catch_up(world, now) : go_on_late(world, now);
       for (auto& [seat, server] : site_.servers()) server.pause(world.is_paused(seat));
       if (audience_.on_time) audience_.on_time(now());
       if (world.has_plans() || request_.options.length) busy_at = now();
       if (now() - busy_at > idle_enough) break;
     }
+  }
+
+  static bool goes_on(const sim::World& world) { return !world.is_stopped() && !world.exhausted(); }
+  static bool has_due(const sim::World& world, Time time) {
+    return goes_on(world) && world.next().value_or(Time::max()) <= time;
+  }
+
+  // What comes late is late for the nodes, too.
+  void go_on_late(sim::World& world, const auto& now) {
+    world.pass_to(now());
+    look_outside(world);
+    for (const Time due = now(); has_due(world, due);) {
+      world.pass_to(now());
+      world.step();
+    }
+  }
+
+  // Each thing happens at its own time. A world that is far behind looks outside on its way.
+  void catch_up(sim::World& world, const auto& now) {
+    const Time due = now();
+    while (has_due(world, due) && now() < due + look_interval) world.step();
+    world.pass_to(std::min(due, world.next().value_or(due)));
+    look_outside(world);
   }
 
   void look_outside(sim::World& world) {

@@ -96,7 +96,8 @@ const live::Engine& engine() {
       .not_played = not_played_on_etcd(),
       .flaws = real_flaws(),
       .fit = fit_to_etcd,
-      .make_venue = live::venue_of<RegistryVenue>};
+      .make_venue = live::venue_of<RegistryVenue>,
+      .is_punctual = true};
   return on_etcd;
 }
 
