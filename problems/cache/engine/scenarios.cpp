@@ -1,0 +1,119 @@
+#include "problems/cache/engine/scenarios.hpp"
+
+#include "problems/cache/scenarios/cast.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace dsys::cache {
+namespace {
+
+// Nothing ends or times out while the story is told, even on a busy machine.
+CacheConfig patient_config() {
+  return {
+      .ttl = 60s, .lease_time = 20s, .memory = 30s, .cache_timeout = 3s, .database_timeout = 20s};
+}
+
+Cast reader_and_writer(const Implementation& applications, unsigned count) {
+  const User reader{.wishes = {{1s, "price"}, {3s, "price"}, {1s, "price"}}, .tells = true};
+  const User writer{
+      .wishes = {{100ms, "price", Wish::Kind::write}, {1900ms, "price", Wish::Kind::write}},
+      .tells = true};
+  return applications_under_test(applications, {.config = patient_config(),
+                                                .applications = count,
+                                                .users = {reader, writer},
+                                                .database = {.log_delay = 0ms}});
+}
+
+// It writes three rows and reads them one by one. Then it reads all at once, before the crash and
+// after it.
+Cast reader_of_a_page(const Implementation& applications, unsigned count) {
+  User user;
+  const auto add_page = [&](Duration before, Duration between, Wish::Kind kind) {
+    user.wishes.push_back({before, "name", kind});
+    user.wishes.push_back({between, "price", kind});
+    user.wishes.push_back({between, "stock", kind});
+  };
+  add_page(10ms, 0ms, Wish::Kind::write);
+  add_page(200ms, 500ms, Wish::Kind::read);
+  add_page(800ms, 0ms, Wish::Kind::read);
+  add_page(2s, 0ms, Wish::Kind::read);
+  CacheConfig config = patient_config();
+  config.loads_max = 2;
+  return applications_under_test(applications,
+                                 {.config = config,
+                                  .applications = count,
+                                  .users = {user},
+                                  .database = {.load_time = 400ms, .log_delay = 0ms}});
+}
+
+// Users go on for as long as the run does, whatever its length.
+Cast steady_crowd(const Implementation& applications, unsigned count) {
+  constexpr std::uint32_t rows = 40;
+  const User user{
+      .habit = {.requests = UINT32_MAX, .pause = 40ms, .keys = rows, .write_percent = 4}};
+  return applications_under_test(
+      applications, {.config = {.ttl = 30s, .lease_time = 1s, .memory = 2s},
+                     .caches = 3,
+                     .applications = count,
+                     .users = std::vector<User>(count, user),
+                     .database = {.rows = rows, .load_time = 20ms, .log_interval = 1s}});
+}
+
+}  // namespace
+
+Scenario old_price_scenario() {
+  return {.id = "CA-SC10",
+          .name = "old-price",
+          .title = "a price changes while the old one is on its way to Redis",
+          .look_for = "a script refuses the old price; a plain SET would keep it for a minute",
+          .nodes = 2,
+          .nodes_min = 2,
+          .nodes_max = 2,
+          .length = 9s,
+          .link = {.delay = sim::Delay::fixed(1ms)},
+          .script = {"when d1 receives Load say the database answers n1 with version 1",
+                     "when d1 sends Loaded to n1 delay-message 2s",
+                     "when n1 sends Fill say n1 has the old price at last, and fills it in"},
+          .properties = safety_and({"CA-W1", "CA-W2", "CA-W4"}),
+          .cast = reader_and_writer};
+}
+
+Scenario cold_start_scenario() {
+  return {.id = "CA-SC10.2",
+          .name = "cold-start",
+          .title = "Redis is killed, and comes back empty",
+          .look_for = "three hits become three misses, and the database bears two loads at once",
+          .nodes = 1,
+          .nodes_max = 1,
+          .length = 14s,
+          .link = {.delay = sim::Delay::fixed(1ms)},
+          .script = {"2500ms crash k1", "2800ms restart k1",
+                     "say Redis is empty, and the database bears two loads at once"},
+          .properties = safety_and({"CA-W1", "CA-W2", "CA-W5"}),
+          .cast = reader_of_a_page};
+}
+
+Scenario on_call_scenario() {
+  return {
+      .id = "CA-SC11",
+      .name = "on-call",
+      .title = "a cache dies, invalidations are lost, the database slows",
+      .look_for = "the share of hits hides the first trouble, and even rises in the second",
+      .nodes = 2,
+      .nodes_max = 6,
+      .length = 120s,
+      .link = {.delay = sim::Delay::fixed(1ms)},
+      .script = {"0s say the caches warm up; each user asks 25 times a second", "20s crash k2",
+                 "say its reads go to the database: expect the alert CacheSilent", "45s restart k2",
+                 "60s drop *->* 100% Invalidate",
+                 "say users read old rows, and nothing fails: expect StaleRows",
+                 "80s drop *->* 0% Invalidate",
+                 "say the database's log tells the caches what they have missed",
+                 "90s slow d1->* 200ms", "say only misses and writes feel it: expect DatabaseSlow",
+                 "105s slow d1->* 0ms"},
+      .properties = safety_and({"CA-W1", "CA-W2", "CA-W4", "CA-W6"}),
+      .cast = steady_crowd};
+}
+
+}  // namespace dsys::cache

@@ -1,0 +1,50 @@
+// The Redis behind one cache: a process of our own, or some keys in the user's.
+#pragma once
+
+#include "common/live/engine.hpp"
+#include "problems/cache/engine/scripts.hpp"
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace dsys::cache {
+
+// It outlives the crashes of its seat.
+class RedisServer {
+ public:
+  // For so long the user's may be silent.
+  static constexpr Duration patience = 10s;
+
+  // Of several endpoints the first cache gets the first, and so on in turn.
+  RedisServer(net::Site& site, const live::Setting& setting, NodeId seat);
+
+  // Waits until it serves. Throws net::Failure.
+  void open();
+
+  bool is_own() const { return setting_.is_own(); }
+  const std::string& version() const { return version_; }
+  const std::string& address() const { return client_.address().text; }
+  RedisClient& client() { return client_; }
+
+  // Its seat starts. Our own is a new process then; in the user's the cache takes other keys.
+  void begin_life();
+  RedisKeys use_keys(std::string_view key);
+
+  // Removes all keys that were used. Gives the trouble if some may be left.
+  std::optional<std::string> tidy_up();
+
+ private:
+  RedisReply ask(const RedisCommand& command);
+
+  net::Site& site_;
+  const live::Setting& setting_;
+  NodeId seat_;
+  RedisClient client_;
+  std::string version_;
+  unsigned lives_ = 0;
+  std::set<std::string> used_;  // in the user's, where a SCAN would go through all of theirs
+};
+
+}  // namespace dsys::cache
