@@ -112,9 +112,7 @@ std::vector<live::SetAside> not_played_on_redis() {
             "cache.dead-branch", "cache.lru-as-expiry", "cache.wall-clock-ttl",
             "cache.lost-invalidate", "cache.no-negative", "cache.stale-set", "cache.reused-node",
             "cache.stampede", "cache.eternal-lease", "cache.same-ttl"},
-           "it is the flaw of a cache, and Redis plays the caches"},
-          {{"cache.delete-first", "cache.set-on-write"},
-           "it needs a cache that takes every fill, and the script in Redis does not"}};
+           "it is the flaw of a cache, and Redis plays the caches"}};
 }
 
 }  // namespace
@@ -125,13 +123,17 @@ const live::Engine& engine() {
       .problem = problem(),
       .parts = own_parts,
       .takes_endpoints = true,
-      .scenarios = {{old_price_scenario()}, {cold_start_scenario()}, {on_call_scenario()}},
+      .scenarios = {{old_price_scenario()},
+                    {cold_start_scenario()},
+                    {one_of_five_scenario()},
+                    {on_call_scenario()}},
       .default_scenario = "old-price",
       .scraped_scenario = "on-call",
       .not_judged = {{{"CA-S3", "CA-S4"}, evicts_otherwise}},
       .not_played = not_played_on_redis(),
       .flaws = {{"cache.no-limit", {"CA-L2", "cold-start"}},
-                {"cache.mod-n", {"CA-S6", "node-loss"}},
+                {"cache.mod-n", {"CA-S6", "one-of-five"}},
+                {"cache.set-on-write", {"CA-S12", "few-writes"}},
                 {"cache.replica-read", {"CA-S1", "writers"}},
                 {"cache.write-behind-loss", {"CA-S7", "few-writes"}}},
       .make_venue = live::venue_of<CacheVenue>};

@@ -3,6 +3,7 @@
 #include "problems/cache/scenarios/cast.hpp"
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 namespace dsys::cache {
@@ -45,6 +46,29 @@ Cast reader_of_a_page(const Implementation& applications, unsigned count) {
                                   .applications = count,
                                   .users = {user},
                                   .database = {.load_time = 400ms, .log_delay = 0ms}});
+}
+
+// It reads all rows before k2 leaves the list, and again afterwards.
+Cast reader_of_all_rows(const Implementation& applications, unsigned count) {
+  constexpr std::uint32_t rows = 40;
+  constexpr std::uint32_t caches = 5;
+  User user;
+  for (const Duration before : {100ms, 2000ms}) {
+    for (std::uint32_t i = 1; i <= rows; ++i) {
+      user.wishes.push_back({i == 1 ? before : Duration{}, "k" + std::to_string(i)});
+    }
+  }
+  std::vector<Listed> fewer = listed('k', caches);
+  fewer.erase(fewer.begin() + 1);
+  CacheConfig config = patient_config();
+  config.loads_max = rows;
+  return applications_under_test(applications,
+                                 {.config = config,
+                                  .caches = caches,
+                                  .applications = count,
+                                  .users = {user},
+                                  .database = {.rows = rows},
+                                  .lists = {{1500ms, fewer, "k2 does not answer: it leaves"}}});
 }
 
 // Users go on for as long as the run does, whatever its length.
@@ -92,6 +116,21 @@ Scenario cold_start_scenario() {
                      "say Redis is empty, and the database bears two loads at once"},
           .properties = safety_and({"CA-W1", "CA-W2", "CA-W5"}),
           .cast = reader_of_a_page};
+}
+
+Scenario one_of_five_scenario() {
+  return {.id = "CA-SC10.3",
+          .name = "one-of-five",
+          .title = "one Redis of five is killed, and leaves the list",
+          .look_for = "only its own keys move, so the other four still have hits",
+          .nodes = 1,
+          .nodes_max = 1,
+          .length = 4s,
+          .link = {.delay = sim::Delay::fixed(1ms)},
+          .script = {"100ms say c1 reads forty rows, which fill the caches", "1s crash k2",
+                     "2100ms say c1 reads the same rows again"},
+          .properties = safety_and({"CA-W1", "CA-W2"}),
+          .cast = reader_of_all_rows};
 }
 
 Scenario on_call_scenario() {

@@ -7,6 +7,7 @@ namespace dsys::cache {
 
 Scenario old_price_scenario();
 Scenario cold_start_scenario();
+Scenario one_of_five_scenario();
 Scenario on_call_scenario();
 
 }  // namespace dsys::cache
