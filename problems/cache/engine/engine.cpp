@@ -134,6 +134,7 @@ const live::Engine& engine() {
       .flaws = {{"cache.no-limit", {"CA-L2", "cold-start"}},
                 {"cache.mod-n", {"CA-S6", "one-of-five"}},
                 {"cache.set-on-write", {"CA-S12", "few-writes"}},
+                {"cache.delete-first", {"CA-S1", "writers"}},
                 {"cache.replica-read", {"CA-S1", "writers"}},
                 {"cache.write-behind-loss", {"CA-S7", "few-writes"}}},
       .make_venue = live::venue_of<CacheVenue>};
