@@ -109,7 +109,7 @@ def test_redis_refuses_an_old_row_that_comes_with_a_good_lease(dsys):
     ]
     options = " ".join(f"--fault '{one}'" for one in faults)
     process = dsys.start(f"cache demo --engine redis --script none --length 60s {options}")
-    assert read_until(process, "refuses").endswith("1 of price: it knows of version 2\n")
+    assert read_until(process, "refuses version").endswith("1 of price: it knows of version 2\n")
 
 
 @pytest.mark.long
