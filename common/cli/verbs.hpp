@@ -73,7 +73,7 @@ struct DemoOptions {
   bool lanes = false;
   bool metrics = false;  // nothing but these
   bool json = false;
-  std::string more_json{};  // further members of the document, each with a comma behind it
+  std::string engine_json{};  // of a run on an engine: its member of the document, with a comma
 };
 int demo(const Problem& problem, DemoOptions options, Terminal& terminal);
 

@@ -51,7 +51,7 @@ int demo_for_programs(const Offer& offer, cli::DemoOptions options, cli::Termina
   if (!options.json) audience.on_time = [&](Time /*now*/) { terminal.flush(); };
   problem::Problem problem = offer.problem;
   problem.run = [&](const problem::RunRequest& request) { return run(offer, request, audience); };
-  options.more_json = engine_member(offer);
+  options.engine_json = engine_member(offer);
   return cli::demo(problem, std::move(options), terminal);
 }
 

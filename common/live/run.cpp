@@ -1,6 +1,7 @@
 #include "common/live/run.hpp"
 
 #include "common/core/error.hpp"
+#include "common/live/reach.hpp"
 #include "common/net/http.hpp"
 
 #include <fmt/format.h>
@@ -74,11 +75,14 @@ class LiveRun final : public check::Stage, public Observer {
   }
 
   void recast(std::vector<sim::Participant>& cast) override {
+    Reach reach{offer_.system.title};
+    if (setting_.members > 1) reach.members.emplace_back("leader");
     bool has_players = false;
     for (sim::Participant& one : cast) {
       if (NodeFactory taken = venue_->take(one.id)) {
         one.factory = std::move(taken);
         taken_.push_back(one.id);
+        reach.seats.push_back(to_string(one.id));
       } else if (is_under_test(one.id)) {
         has_players = true;
       }
@@ -91,9 +95,10 @@ class LiveRun final : public check::Stage, public Observer {
     for (const auto& [seat, server] : site_.servers()) {
       opening_.servers.push_back(seat);
       if (std::count(taken_.begin(), taken_.end(), seat) > 0) continue;
+      reach.members.push_back(to_string(seat));
       cast.push_back({seat, [] { return std::make_unique<Member>(); }});
     }
-    fit_faults();
+    reach.fit(request_.options, scenario_);
   }
 
   void play(sim::World& world, Duration length) override {
@@ -118,65 +123,11 @@ class LiveRun final : public check::Stage, public Observer {
   }
 
  private:
-  bool is_real(std::string_view name) {
-    const std::optional<NodeId> seat = parse_node_id(name);
-    if (!seat) return name == "leader" && setting_.members > 1;
-    return site_.servers().contains(*seat) || std::count(taken_.begin(), taken_.end(), *seat) > 0;
-  }
-
-  // The members talk to each other past the world's network.
-  bool is_member(std::string_view name) {
-    return is_real(name) && std::count(taken_.begin(), taken_.end(), parse_node_id(name)) == 0;
-  }
-
-  // The story would tell of something that is not done.
-  bool is_out_of_reach(const sim::Fault& fault) {
-    using Kind = sim::FaultKind;
-    if (fault.kind == Kind::clock_rate || fault.kind == Kind::clock_jump ||
-        fault.kind == Kind::power_loss) {
-      return is_real(fault.node);
-    }
-    std::vector<std::string> ends{fault.link.from, fault.link.to};
-    if (fault.kind == Kind::isolate) ends.push_back(fault.node);
-    for (const auto& group : fault.groups) ends.insert(ends.end(), group.begin(), group.end());
-    return std::any_of(ends.begin(), ends.end(), [&](const auto& one) { return is_member(one); });
-  }
-
-  // The user's are refused; of the scenario's own a power loss becomes a crash, and others go.
-  void fit_faults() {
-    check::RunOptions& options = request_.options;
-    for (const std::string& name : options.absent) {
-      if (is_real(name))
-        throw UsageError(fmt::format(
-            "--without {0}: is the real system; crash it: --fault \"crash {0}\"", name));
-    }
-    for (const auto& steps :
-         {options.faults, options.script.value_or(std::vector<std::string>{})}) {
-      for (const std::string& step : steps) {
-        if (!is_out_of_reach(sim::parse_step(step).fault)) continue;
-        throw UsageError(
-            fmt::format("{}: cannot be done to a real {}; crash, restart, pause and resume can",
-                        in_quotes(step), offer_.system.title));
-      }
-    }
-    if (options.script) return;
-    std::vector<std::string>& script = options.script.emplace();
-    for (const std::string_view step : scenario_.script) {
-      const sim::Fault fault = sim::parse_step(step).fault;
-      if (!is_out_of_reach(fault)) {
-        script.emplace_back(step);
-      } else if (fault.kind == sim::FaultKind::power_loss) {
-        script.push_back(
-            fmt::format("{}crash {}", step.substr(0, step.rfind("power-loss")), fault.node));
-      }
-    }
-  }
-
   void play_in_real_time(sim::World& world, Duration length) {
+    name_leader(world);
+    world.start();  // programs may take seconds to start, which are not the run's
     const Time begin = net::real_now();
     const auto now = [begin] { return net::real_now() - begin; };
-    name_leader(world);
-    world.start();
     Time busy_at{};
     while (goes_on(world) && now() < length) {
       site_.wait(std::min(world.next().value_or(length) - now(), look_interval));

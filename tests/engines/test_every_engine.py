@@ -35,6 +35,7 @@ def flaws_on(problem, engine):
         for problem, engine, times in ENGINES
         for seed in range(times)
         for scenario in listing(f"{problem} list --engine {engine}")["scenarios"]
+        if seed == 0 or scenario["name"] != "on-call"  # which takes minutes
     ],
 )
 def test_the_reference_is_never_accused(dsys, problem, engine, scenario, seed):

@@ -1,0 +1,78 @@
+#include "common/live/reach.hpp"
+
+#include "common/core/error.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace dsys::live {
+
+using sim::FaultKind;
+
+void Reach::fit(check::RunOptions& options, const sim::Scenario& scenario) const {
+  for (const std::string& name : options.absent) {
+    if (!is_real(name)) continue;
+    throw UsageError(
+        fmt::format("--without {0}: is the real system; crash it: --fault \"crash {0}\"", name));
+  }
+  if (!options.script) {
+    options.script.emplace();
+    for (const std::string_view step : scenario.script) {
+      const sim::Fault fault = sim::parse_step(step).fault;
+      if (has(fault)) {
+        options.script->emplace_back(step);
+      } else if (fault.kind == FaultKind::power_loss) {
+        options.script->push_back(
+            fmt::format("{}crash {}", step.substr(0, step.rfind("power-loss")), fault.node));
+      }
+    }
+  }
+  for (std::string& step : *options.script) fit_step(step);
+  for (std::string& step : options.faults) fit_step(step);
+}
+
+void Reach::fit_step(std::string& step) const {
+  const sim::Fault fault = sim::parse_step(step).fault;
+  if (!has(fault)) {
+    throw UsageError(
+        fmt::format("{}: cannot be done to a real {}; crash, restart, pause and resume can",
+                    in_quotes(step), system));
+  }
+  if (fault.kind == FaultKind::random && fault.types.empty() && may_be_drawn()) {
+    step.insert(std::min(step.rfind(" until"), step.size()), " crash,pause,split,drop,slow");
+  }
+}
+
+bool Reach::has(const sim::Fault& fault) const {
+  if (fault.kind == FaultKind::clock_rate || fault.kind == FaultKind::clock_jump ||
+      fault.kind == FaultKind::power_loss) {
+    return !is_real(fault.node);
+  }
+  if (fault.kind == FaultKind::random) {
+    return !may_be_drawn() ||
+           std::none_of(fault.types.begin(), fault.types.end(), [](const std::string& kind) {
+             return kind == "clock" || kind == "power-loss";
+           });
+  }
+  std::vector<std::string> ends{fault.link.from, fault.link.to};
+  if (fault.kind == FaultKind::isolate) ends.push_back(fault.node);
+  for (const auto& group : fault.groups) ends.insert(ends.end(), group.begin(), group.end());
+  return std::none_of(ends.begin(), ends.end(), [&](const auto& one) { return is_member(one); });
+}
+
+bool Reach::is_member(const std::string& name) const {
+  return std::count(members.begin(), members.end(), name) > 0;
+}
+
+bool Reach::is_real(const std::string& name) const {
+  return name == "*" || is_member(name) || std::count(seats.begin(), seats.end(), name) > 0;
+}
+
+// Random faults strike the nodes under test, whose seats the system may have taken.
+bool Reach::may_be_drawn() const {
+  return std::any_of(seats.begin(), seats.end(),
+                     [](const std::string& name) { return is_under_test(*parse_node_id(name)); });
+}
+
+}  // namespace dsys::live

@@ -1,0 +1,29 @@
+// Which faults can be done to a real system. The story must tell of none that is not done.
+#pragma once
+
+#include "common/check/run.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::live {
+
+struct Reach {
+  std::string_view system;             // its title
+  std::vector<std::string> seats{};    // by which nodes talk to it
+  std::vector<std::string> members{};  // they talk to each other past the world's network
+
+  // Throws UsageError for what the user asks in vain. Of the scenario's own steps a power loss
+  // becomes a crash, and others go.
+  void fit(check::RunOptions& options, const sim::Scenario& scenario) const;
+
+ private:
+  bool is_member(const std::string& name) const;
+  bool is_real(const std::string& name) const;
+  bool may_be_drawn() const;
+  bool has(const sim::Fault& fault) const;
+  void fit_step(std::string& step) const;
+};
+
+}  // namespace dsys::live
