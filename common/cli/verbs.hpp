@@ -153,7 +153,7 @@ struct StartOptions {
   std::string language = "python";
 };
 // The languages that there are kits for.
-std::set<std::string> languages_of(const Problem& problem);
+std::set<std::string> kit_languages();
 // Writes a starter kit into a new folder. Never overwrites.
 int start_kit(const Problem& problem, const StartOptions& options, Terminal& terminal);
 

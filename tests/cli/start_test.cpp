@@ -144,7 +144,7 @@ TEST_CASE("start writes a kit in each language, with the library and the declara
       CAPTURE(language.name);
       const Ran ran = run_shell("dsys " + problem + " start kit --lang " + language.name +
                                 " && ls kit && cat kit/dsys.json");
-      CHECK(ran.status == 0);
+      CHECK_MESSAGE(ran.status == 0, ran.err);  // a mistake in handlers.txt, with its line
       CHECK(has(ran.out, language.file));
       CHECK_FALSE(has(ran.out, "template"));
       for (const char* file : {"README.md", "EXERCISE.md", "PROTOCOL.md", "dsys.json"}) {
@@ -152,6 +152,39 @@ TEST_CASE("start writes a kit in each language, with the library and the declara
       }
       CHECK(has(ran.out, "\"problem\":\"" + problem + "\",\"language\":\"" + language.name + "\""));
     }
+  }
+}
+
+TEST_CASE("the learner's file keeps to 100 columns, with no mark and no blank at a line's end") {
+  for (const std::string& problem : built_problems()) {
+    for (const Language& language : languages) {
+      CAPTURE(problem);
+      CAPTURE(language.name);
+      const Ran ran = run_shell("dsys " + problem + " start kit --lang " + language.name +
+                                " >list && grep -nE '.{101}| $|[{][{]' kit/[nN]ode.*");
+      CHECK_MESSAGE(ran.status == 1, ran.out, ran.err);
+    }
+  }
+}
+
+TEST_CASE("state, hints and given code are spelled as the language spells them") {
+  const std::map<std::string, std::vector<std::string>> wanted{
+      {"raft start kit --lang cpp",
+       {"::map<Name, Index> next_index;", "Role role = Role::follower;"}},
+      {"raft start kit --lang go", {"s.nextIndex = map[string]Index{}", "up to MatchIndex"}},
+      {"raft start kit --lang java",
+       {"Map<String, Long> nextIndex", "config().electionTimeoutMin()"}},
+      {"raft start kit --lang python",
+       {"self.voted_for = None", "self.set_timer(ElectionTimeout(),"}},
+      {"queue start kit --lang python", {"self.leaders = message.leaders", "\"fenced\"?"}},
+      {"hashring start kit --lang go",
+       {"main\n\nimport \"strconv\"\n\n", "owner(key string) *string"}},
+      {"hashring start kit --lang java", {"Long.compareUnsigned.\n\nimport"}},
+      {"zklock start kit --lang javascript", {"Error as ErrorCode", "this.config.firstAfter"}}};
+  for (const auto& kit : wanted) {
+    const std::string text = run_shell("dsys " + kit.first + " >list && cat kit/[nN]ode.*").out;
+    for (const std::string& part : kit.second)
+      CHECK_MESSAGE(has(text, part), kit.first, ": ", part);
   }
 }
 

@@ -75,6 +75,9 @@ TEST_CASE("a template's sections, columns and folded lines") {
   const std::string word(60, 'x');
   CHECK(cli::fill_template("f({{#list}}" + word + "{{#more}}{{,}}{{/more}}{{/list}});\n", values) ==
         "f(" + word + ",\n  " + word + ");\n");
+  CHECK(cli::fill_template("  # {{~}}" + word + " and " + word + "\n", values) ==
+        "  # " + word + " and\n  # " + word + "\n");
+  CHECK(cli::fill_template("{{{name}}}\n", values) == "{outer}\n");
 }
 
 }  // namespace dsys
