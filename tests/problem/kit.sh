@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by the scripts that try a kit: a kit of its own for each, and what its dsys.json says.
 
 # How the kit in a folder is built or run: words_of build DIR

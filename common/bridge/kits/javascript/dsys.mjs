@@ -153,7 +153,7 @@ export class Node {
   // --- What happens ---
 
   /** The process starts. The disk has the records that survived, oldest first. */
-  onStart(disk) {}
+  onStart(disk) {} // eslint-disable-line no-unused-vars -- it shows what an override gets
 
   /**
    * A message has come from the node or client of that name. Calls this.on<Type>(from, message).

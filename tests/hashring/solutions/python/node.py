@@ -14,7 +14,7 @@ from bisect import bisect_left
 
 from dsys import Node, run
 from messages import (AssignReply, Joined, Left, MembershipReply, OwnersReply, PointsReply,
-                      Positions, PositionsReply, PutReply, ReplicasReply, Stored)
+                      PositionsReply, PutReply, ReplicasReply, Stored)
 
 WEIGHT_MAX = 1000
 

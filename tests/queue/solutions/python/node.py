@@ -2,7 +2,8 @@
 wherever that is enough, and tables where the reference looks into its log.
 
 What must hold: an offset is committed when everything before it is finished; a record keeps its
-sequence until it is stored; and nobody is told of a record, or reads it, before all in sync have it.
+sequence until it is stored; and nobody is told of a record, or reads it, before all in sync have
+it.
 """
 
 import hashlib

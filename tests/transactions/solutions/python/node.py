@@ -1,8 +1,8 @@
-"""A server of the bank: two-phase commit with presumed abort (Mohan, Lindsay and Obermarck, 1986), and the
-orchestrator of sagas.
+"""A server of the bank: two-phase commit with presumed abort (Mohan, Lindsay and Obermarck, 1986),
+and the orchestrator of sagas.
 
-The same program is the coordinator or a participant. Whoever needs an account that is locked is refused
-at once: so nobody waits for anybody, and there are no deadlocks.
+The same program is the coordinator or a participant. Whoever needs an account that is locked is
+refused at once: so nobody waits for anybody, and there are no deadlocks.
 
 Invariants: what a message promises is on the disk before the message leaves; a participant that has
 voted yes ends the transaction only as it is told; an account is promised to one transaction.
@@ -11,8 +11,8 @@ voted yes ends the transaction only as it is told; an account is promised to one
 from dsys import Node, run
 from messages import (Acknowledgement, Balance, BeginReply, Committing, Decided, Decision,
                       DecisionInterval, Finished, Forgotten, Inquiry, InquiryInterval, NewSeries,
-                      Outcome, Prepare, Prepared, SagaBegun, StandingReply, StepInterval, StepRequest,
-                      StepTaken, StepTimeout, TransferReply, VoteReply, VoteTimeout)
+                      Outcome, Prepare, Prepared, SagaBegun, StandingReply, StepInterval,
+                      StepRequest, StepTaken, StepTimeout, TransferReply, VoteReply, VoteTimeout)
 
 SERIES_LENGTH = 1_000_000
 
@@ -369,8 +369,8 @@ class Server(Node):
         is_refused = message.result == "refused"
         if is_refused and saga.verdict is not None:
             return
-        self.write(StepTaken(transaction=message.transaction, step=message.step, action=message.action,
-                             result=message.result, balance=message.balance))
+        self.write(StepTaken(transaction=message.transaction, step=message.step,
+                             action=message.action, result=message.result, balance=message.balance))
         saga.take(message)
         if is_refused:
             self.turn(message.transaction, "abort")
