@@ -28,7 +28,7 @@
   study::Rubric rubric();                  /* grading.cpp */                              \
   const problem::Parts& parts();           /* problem.cpp: all of these */                \
   const problem::Problem& problem();       /* problem.cpp: as the command line sees it */ \
-  extern const std::span<const EmbeddedFile> embedded_files; /* its texts and starter files */
+  extern const std::span<const EmbeddedFile> embedded_files; /* its texts */
 
 namespace dsys::problem {
 

@@ -154,7 +154,7 @@ struct Problem {
   std::string_view name;                   // raft: folder, namespace and subcommand
   std::string_view title;                  // Raft consensus
   std::string_view question;               // as an interviewer says it, in one line
-  std::span<const EmbeddedFile> files;     // its texts and starter files, by path
+  std::span<const EmbeddedFile> files;     // its texts, by path
   std::string_view reading;                // README.md: the study reading, Markdown
   std::vector<std::string> configuration;  // what the task must say: one line each
   std::string_view default_scenario;
