@@ -1,0 +1,12 @@
+// The judges of the simulator, with allowances for what no client can help on a real ZooKeeper.
+#pragma once
+
+#include "common/check/property.hpp"
+
+#include <vector>
+
+namespace dsys::zklock {
+
+std::vector<check::Property> properties_with_allowances();
+
+}  // namespace dsys::zklock
