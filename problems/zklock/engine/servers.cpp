@@ -67,6 +67,19 @@ class Visit {
   Wire wire_;
 };
 
+// A new server takes far longer for the first request of a kind than for later ones: the second
+// client of a scenario would overtake the first.
+void warm_up(Visit& visit) {
+  const std::string directory = "/locks/warm";
+  const CreateRequest queueing{.path = directory + "/", .mode = CreateMode::ephemeral_sequential};
+  visit.ask<CreateResponse>(queueing);
+  visit.ask<CreateResponse>(CreateRequest{.path = directory, .mode = CreateMode::container});
+  if (const auto created = visit.ask<CreateResponse>(queueing)) {
+    visit.ask<DeleteResponse>(DeleteRequest{.path = created->path});
+  }
+  visit.ask<DeleteResponse>(DeleteRequest{.path = directory});
+}
+
 bool remove_all(Visit& visit) {
   std::vector<std::string> paths{"/"};
   while (!paths.empty()) {
@@ -136,7 +149,6 @@ void Servers::start() {
 void Servers::open() {
   if (setting_.is_own()) {
     start();
-    // At each of them: a server takes far longer for its first requests than for later ones.
     for (const Member& one : members_) site_.wait_until_ready([&] { return move_in(one.address); });
     return;
   }
@@ -162,6 +174,7 @@ bool Servers::move_in(const net::Address& address) {
   if (!visit.enter()) return false;
   for (const char* const path : {"/", "/locks"})
     visit.ask<CreateResponse>(CreateRequest{.path = path});
+  if (setting_.is_own()) warm_up(visit);
   const auto listed = visit.ask<GetChildrenResponse>(GetChildrenRequest{.path = "/locks"});
   visit.leave();
   return listed && listed->error == Error::none;
