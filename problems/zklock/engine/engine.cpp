@@ -64,7 +64,7 @@ Scenario leader_dies_scenario() {
       .look_for = "a session is the ensemble's, not a server's: the owner keeps znode and token",
       .nodes = 2,
       .nodes_min = 2,
-      .length = 24s,
+      .length = 54s,
       .link = {.delay = sim::Delay::fixed(5ms)},
       .script = {"when n1 emits Acquired say n1 has work for 10 s; its session lasts 8 s",
                  "after 1500ms crash leader"},

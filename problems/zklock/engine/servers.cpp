@@ -18,7 +18,7 @@ constexpr Duration answer_timeout = 5s;
 constexpr NodeId caretaker = node_id('c', 1);
 
 // Nothing is forced to the disk, where a busy one takes seconds: no kill -9 can tell.
-constexpr std::string_view fixed_settings = R"(initLimit=10
+constexpr std::string_view fixed_settings = R"(initLimit=5
 syncLimit=5
 clientPortAddress=127.0.0.1
 maxClientCnxns=0

@@ -157,7 +157,7 @@ void Witness::see_absent(const std::string& path, Zxid as_of) {
     if (!one->first.starts_with(below)) break;
     gone.push_back(one->first);
   }
-  for (auto one = gone.rbegin(); one != gone.rend(); ++one) explain_absence(*one, as_of);
+  for (; !gone.empty(); gone.pop_back()) explain_absence(gone.back(), as_of);
 }
 
 void Witness::add(const Known& znode) {
