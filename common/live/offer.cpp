@@ -108,7 +108,7 @@ std::string_view Offer::why_not_judged(std::string_view property) const {
   if (find_property(problem, property)->kind != check::PropertyKind::eventually) {
     return reason_in(engine.not_judged, property);
   }
-  return "limits of time are those of the simulated network";
+  return "progress and fairness are judged by the simulator's times and order";
 }
 
 void Offer::check_played(std::string_view scenario_or_variant) const {

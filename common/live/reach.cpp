@@ -16,7 +16,10 @@ void Reach::fit(check::RunOptions& options, const sim::Scenario& scenario) const
     throw UsageError(
         fmt::format("--without {0}: is the real system; crash it: --fault \"crash {0}\"", name));
   }
-  if (!options.script) {
+  check_steps(options.faults);
+  if (options.script) {
+    check_steps(*options.script);
+  } else {
     options.script.emplace();
     for (const std::string_view step : scenario.script) {
       const sim::Fault fault = sim::parse_step(step).fault;
@@ -28,17 +31,22 @@ void Reach::fit(check::RunOptions& options, const sim::Scenario& scenario) const
       }
     }
   }
-  for (std::string& step : *options.script) fit_step(step);
-  for (std::string& step : options.faults) fit_step(step);
+  for (std::string& step : *options.script) fit_random(step);
+  for (std::string& step : options.faults) fit_random(step);
 }
 
-void Reach::fit_step(std::string& step) const {
-  const sim::Fault fault = sim::parse_step(step).fault;
-  if (!has(fault)) {
+void Reach::check_steps(const std::vector<std::string>& steps) const {
+  for (const std::string& step : steps) {
+    const sim::Fault fault = sim::parse_step(step).fault;
+    if (has(fault) && !parts_peers(fault)) continue;
     throw UsageError(
         fmt::format("{}: cannot be done to a real {}; crash, restart, pause and resume can",
                     in_quotes(step), system));
   }
+}
+
+void Reach::fit_random(std::string& step) const {
+  const sim::Fault fault = sim::parse_step(step).fault;
   if (fault.kind == FaultKind::random && fault.types.empty() && may_be_drawn()) {
     step.insert(std::min(step.rfind(" until"), step.size()), " crash,pause,split,drop,slow");
   }
@@ -59,6 +67,17 @@ bool Reach::has(const sim::Fault& fault) const {
   if (fault.kind == FaultKind::isolate) ends.push_back(fault.node);
   for (const auto& group : fault.groups) ends.insert(ends.end(), group.begin(), group.end());
   return std::none_of(ends.begin(), ends.end(), [&](const auto& one) { return is_member(one); });
+}
+
+bool Reach::parts_peers(const sim::Fault& fault) const {
+  const auto is_peer = [&](const std::string& name) {
+    return std::count(peers.begin(), peers.end(), name) > 0;
+  };
+  if (fault.kind == FaultKind::isolate) return is_peer(fault.node);
+  const auto sides = std::count_if(
+      fault.groups.begin(), fault.groups.end(),
+      [&](const auto& group) { return std::any_of(group.begin(), group.end(), is_peer); });
+  return sides > 1 || (is_peer(fault.link.from) && is_peer(fault.link.to));
 }
 
 bool Reach::is_member(const std::string& name) const {

@@ -12,7 +12,8 @@ namespace dsys::live {
 struct Reach {
   std::string_view system;             // its title
   std::vector<std::string> seats{};    // by which nodes talk to it
-  std::vector<std::string> members{};  // they talk to each other past the world's network
+  std::vector<std::string> members{};  // that no node talks to by their names
+  std::vector<std::string> peers{};    // seats that talk to each other past the world's network
 
   // Throws UsageError for what the user asks in vain. Of the scenario's own steps a power loss
   // becomes a crash, and others go.
@@ -23,7 +24,9 @@ struct Reach {
   bool is_real(const std::string& name) const;
   bool may_be_drawn() const;
   bool has(const sim::Fault& fault) const;
-  void fit_step(std::string& step) const;
+  bool parts_peers(const sim::Fault& fault) const;
+  void check_steps(const std::vector<std::string>& steps) const;
+  void fit_random(std::string& step) const;
 };
 
 }  // namespace dsys::live

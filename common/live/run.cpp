@@ -94,6 +94,7 @@ class LiveRun final : public check::Stage, public Observer {
     }
     for (const auto& [seat, server] : site_.servers()) {
       opening_.servers.push_back(seat);
+      if (setting_.members > 1) reach.peers.push_back(to_string(seat));
       if (std::count(taken_.begin(), taken_.end(), seat) > 0) continue;
       reach.members.push_back(to_string(seat));
       cast.push_back({seat, [] { return std::make_unique<Member>(); }});

@@ -59,6 +59,17 @@ def outputs(document, kind):
     return [one for one in document["trace"] if one["event"] == "emit" and one["type"] == kind]
 
 
+def listening_hosts(process):
+    sockets = set()
+    for one in Path(f"/proc/{process}/fd").iterdir():
+        with contextlib.suppress(OSError):
+            sockets.add(os.readlink(one))
+    for table in Path("/proc/net").glob("tcp*"):
+        for row in map(str.split, table.read_text().splitlines()):
+            if row[3] == "0A" and f"socket:[{row[9]}]" in sockets:
+                yield row[1].split(":")[0]
+
+
 class Program:
     def __init__(self, folder):
         self.folder = folder

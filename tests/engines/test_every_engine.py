@@ -1,12 +1,10 @@
 """What is asked of each problem on each of its engines."""
 
-import contextlib
 import os
 import signal
-from pathlib import Path
 
 import pytest
-from program import ROOT, check_refused, listing, need, read_until, wait_for
+from program import ROOT, check_refused, listening_hosts, listing, need, read_until, wait_for
 
 BUILT = {one["name"] for one in listing("list")["problems"] if one["available"]}
 # With how often each scenario is run.
@@ -14,6 +12,7 @@ ALL = [
     ("lock", "etcd", 3),
     ("lock", "etcd:3", 1),
     ("zklock", "zookeeper", 3),
+    ("zklock", "zookeeper:3", 1),
     ("cache", "redis", 3),
     ("queue", "kafka", 1),
     ("service", "etcd", 1),
@@ -80,17 +79,6 @@ def test_the_program_of_a_learner_runs_as_its_kit_says(dsys, problem, engine):
     assert ran.returncode == 0, ran
     assert "of real time" in ran.stdout
     assert "\n  seen " in ran.stdout
-
-
-def listening_hosts(process):
-    sockets = set()
-    for one in Path(f"/proc/{process}/fd").iterdir():
-        with contextlib.suppress(OSError):
-            sockets.add(os.readlink(one))
-    for table in Path("/proc/net").glob("tcp*"):
-        for row in map(str.split, table.read_text().splitlines()):
-            if row[3] == "0A" and f"socket:[{row[9]}]" in sockets:
-                yield row[1].split(":")[0]
 
 
 @each_engine

@@ -10,8 +10,7 @@ import time
 from pathlib import Path
 
 import pytest
-from program import HANG, check_refused, listing, need, outputs, read_until
-from test_every_engine import listening_hosts
+from program import HANG, check_refused, listening_hosts, listing, need, outputs, read_until
 
 
 @pytest.fixture(autouse=True)
@@ -135,3 +134,9 @@ def test_a_server_that_stalls_at_a_release_accuses_nobody(dsys):
     story, _ = process.communicate(timeout=HANG)
     assert process.returncode == 0, story
     assert "ZK-S4" in story.split("  holds ")[1].split("  seen ")[0]
+
+
+@pytest.mark.parametrize("fault", ["isolate s1", "drop s1->s2 100%", "split s1|s2,s3"])
+def test_links_between_real_servers_are_not_said_to_be_cut(dsys, fault):
+    ran = dsys.run(f"zklock demo --engine zookeeper:3 --fault '{fault}'")
+    check_refused(ran, 2, "cannot be done to a real ZooKeeper")
