@@ -73,7 +73,7 @@ struct DemoOptions {
   bool lanes = false;
   bool metrics = false;  // nothing but these
   bool json = false;
-  std::string more_json{};  // further members of the document, each with a comma behind it
+  std::string engine_json{};  // of a run on an engine: its member of the document, with a comma
 };
 int demo(const Problem& problem, DemoOptions options, Terminal& terminal);
 
@@ -153,7 +153,7 @@ struct StartOptions {
   std::string language = "python";
 };
 // The languages that there are kits for.
-std::set<std::string> languages_of(const Problem& problem);
+std::set<std::string> kit_languages();
 // Writes a starter kit into a new folder. Never overwrites.
 int start_kit(const Problem& problem, const StartOptions& options, Terminal& terminal);
 
