@@ -30,9 +30,9 @@ class QueueVenue final : public live::Venue {
     QueueConfig config = *static_cast<const QueueConfig*>(value.address);
     const bool is_client = config.controller != NodeId{} && config.role != Role::broker;
     if (!is_client) return given(self, config);
-    // Kafka counts on a connection that keeps the order and loses no single answer: it takes any
-    // sequence for a producer's first, and knows only the last five again. Our network is none,
-    // and with several under way a record could be refused for ever.
+    // Kafka counts on TCP: it takes any sequence for a producer's first, and recognises only the
+    // last five. Our network reorders and loses single messages, so with several under way a
+    // record could be refused for ever.
     config.in_flight_max = 1;
     controller_.listeners.push_back(self);
     controller_.partitions = config.partitions;
