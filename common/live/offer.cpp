@@ -90,7 +90,9 @@ Offer::Offer(const Engine& offered, const cli::EngineOptions& options, std::stri
     if (setting.members > 1) one.roles.emplace_back("leader");
     if (engine.fit != nullptr) engine.fit(one, setting);
   }
-  problem.scenarios = problem::describe({.files = problem.files}, parts).scenarios;
+  problem::Problem described = problem::describe({.files = problem.files}, parts);
+  problem.scenarios = std::move(described.scenarios);
+  problem.properties = std::move(described.properties);
 }
 
 std::string Offer::why_not_played(std::string_view scenario_or_variant) const {

@@ -45,7 +45,7 @@ class LiveRun final : public check::Stage, public Observer {
         audience_(audience),
         scenario_(problem::scenario_named(offer.parts, request_.scenario)),
         setting_(setting_of(offer)),
-        site_(std::string(offer.system.title)),
+        site_(std::string(offer.system.title), audience.on_unready),
         venue_(offer.engine.make_venue(site_, setting_, scenario_)) {}
 
   problem::Recording record() {

@@ -19,6 +19,7 @@ struct Opening {
 
 // Whoever tells a run while it happens; the events go to the observer of its request.
 struct Audience {
+  std::function<void()> on_unready{};  // often, while the system starts
   std::function<void(const Opening&)> on_opening{};
   std::function<void(Time)> on_time{};  // often, also when nothing happens
 };

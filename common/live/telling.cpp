@@ -19,7 +19,12 @@ class Teller final : public Observer {
   Teller(const Telling& telling, const std::string& scenario, cli::Terminal& terminal)
       : telling_(telling), terminal_(terminal), story_(terminal), bar_(scenario) {}
 
+  void show_start(const System& system) {
+    bar_.say_with_time(fmt::format("{} starts", system.title));
+  }
+
   void begin(const Opening& opening) {
+    bar_.hide();
     telling_.print_head(opening);
     terminal_.line();
     if (telling_.lanes) {
@@ -71,7 +76,8 @@ check::RunResult tell_run(const Offer& offer, problem::RunRequest request, const
       request.options.length.value_or(find_scenario(offer.problem, request.scenario)->length);
   Teller teller(telling, request.scenario, terminal);
   request.observer = &teller;
-  const Audience audience{.on_opening = [&](const Opening& opening) { teller.begin(opening); },
+  const Audience audience{.on_unready = [&] { teller.show_start(offer.system); },
+                          .on_opening = [&](const Opening& opening) { teller.begin(opening); },
                           .on_time = [&](Time now) { teller.show_time(now, length); }};
   check::RunResult result = run(offer, std::move(request), audience).result;
   teller.end();

@@ -32,7 +32,8 @@ Time real_now() {
   return std::chrono::steady_clock::now().time_since_epoch();
 }
 
-Site::Site(std::string system) : system_(std::move(system)) {
+Site::Site(std::string system, std::function<void()> on_unready)
+    : system_(std::move(system)), on_unready_(std::move(on_unready)) {
   (void)std::signal(SIGCHLD, SIG_DFL);  // if it is ignored, nobody can be waited for
   for (const int one : {SIGINT, SIGTERM, SIGHUP}) {
     handlers_before_[one] = std::signal(one, [](int caught) { caught_signal = caught; });
@@ -96,7 +97,11 @@ bool Site::wait_until(const std::function<bool()>& is_done, Duration at_most) {
 }
 
 void Site::wait_until_ready(const std::function<bool()>& is_ready) {
-  if (wait_until(is_ready, start_within)) return;
+  const auto look = [&] {
+    if (on_unready_) on_unready_();
+    return is_ready();
+  };
+  if (wait_until(look, start_within)) return;
   throw Failure(fmt::format("{} has started, but is not ready after {}; is the machine very busy?",
                             system_, to_string(start_within)));
 }

@@ -22,7 +22,8 @@ Time real_now();
 
 class Site {
  public:
-  explicit Site(std::string system);  // its name, for the user: "etcd"
+  // The name is for the user: "etcd". `on_unready` is called often while a start is waited for.
+  explicit Site(std::string system, std::function<void()> on_unready = {});
   Site(const Site&) = delete;
   Site& operator=(const Site&) = delete;
   ~Site();
@@ -50,6 +51,7 @@ class Site {
 
  private:
   std::string system_;
+  std::function<void()> on_unready_;
   std::map<int, void (*)(int)> handlers_before_;
   bool has_reader_ = true;  // of our standard output
   Switchboard board_;

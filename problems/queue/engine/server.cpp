@@ -66,11 +66,8 @@ KafkaServer::KafkaServer(net::Site& site, const live::Installation& installation
   site_.add_server(kafka_broker, java_with({"kafka.Kafka", settings_file}));
 }
 
-// Without a binding for SLF4J a broker fails in silence. Kafka's archive has one, its jars from
-// Maven have none; so the class path ends with the one that comes with Debian's Maven.
 std::vector<std::string> KafkaServer::java_with(const std::vector<std::string>& words) const {
   std::vector<std::string> all = installation_.words;
-  all.back() += ":/usr/share/java/slf4j-simple.jar";
   all.emplace_back("-Dorg.slf4j.simpleLogger.defaultLogLevel=error");
   all.insert(all.end(), words.begin(), words.end());
   return all;
