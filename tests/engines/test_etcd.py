@@ -262,7 +262,7 @@ def test_no_increment_is_lost_when_one_of_three_members_is_killed(tmp_path_facto
         rounds = list(pool.map(one_round, [tmp_path_factory.mktemp("round") for _ in seeds], seeds))
     increments, leaders = map(sum, zip(*rounds, strict=True))
     print(
-        f"\n{len(rounds)} rounds of three etcds and five clients, in each a member killed at random "
+        f"\n{len(rounds)} rounds of three etcds and five clients, one member killed at random "
         f"({leaders} times the leader):\n{increments} increments acknowledged, none lost, "
         "and no two owners wrote."
     )

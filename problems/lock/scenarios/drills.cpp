@@ -74,8 +74,7 @@ Scenario compaction_scenario() {
           .length = 15s,
           .script = {"hold n2->s1 WatchCreateRequest",
                      "when s1 emits KeyRemoved say n1's key is gone, and n2's watch is under way",
-                     "when s1 emits KeyCreated say One change more; now n2's watch arrives",
-                     "after 30ms release n2->s1"},
+                     "after 100ms release n2->s1"},
           .properties = safety_and(progress),
           .cast = [](const Players& implementation, unsigned nodes) {
             auto all = clients(nodes, 100ms, {.work = 400ms});
