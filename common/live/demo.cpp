@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -31,16 +32,37 @@ void print_demo_head(const Offer& offer, const cli::Chosen& chosen,
   }
 }
 
-void print_demo_end(const Offer& offer, const cli::Chosen& chosen, cli::Terminal& terminal) {
-  std::vector<std::string_view> left_out;
-  for (const std::string_view id : chosen.scenario->properties) {
-    if (!offer.why_not_judged(id).empty()) left_out.push_back(id);
+bool came_to_nothing(const check::RunResult& result) {
+  const auto has = [&](check::Verdict::Outcome outcome) {
+    return std::any_of(result.verdicts.begin(), result.verdicts.end(),
+                       [&](const check::Verdict& one) { return one.outcome == outcome; });
+  };
+  return result.is_fine() && has(check::Verdict::Outcome::not_seen) &&
+         !has(check::Verdict::Outcome::seen);
+}
+
+void print_demo_end(const Offer& offer, const cli::Chosen& chosen, const check::RunResult& result,
+                    cli::Terminal& terminal) {
+  const std::vector<std::string_view>& wanted = chosen.scenario->properties;
+  std::vector<std::string> left_out;
+  for (const check::PropertyText& one : offer.problem.properties) {
+    if (offer.why_not_judged(one.id).empty() ||
+        std::count(wanted.begin(), wanted.end(), one.id) == 0)
+      continue;
+    left_out.push_back(fmt::format("{} {}", one.id, one.name));
   }
-  if (!left_out.empty()) {
-    terminal.labelled("  unjudged  ",
-                      fmt::format("{}: in the simulator only", fmt::join(left_out, ", ")));
-  }
+  if (!left_out.empty())
+    terminal.labelled("  unjudged  ", fmt::format("{}", fmt::join(left_out, ", ")));
   terminal.line();
+  if (came_to_nothing(result)) {
+    terminal.paragraph(terminal.styled(
+        cli::Style::bad, "Nothing that this run is about has happened, so \"holds\" says little."));
+  }
+  if (chosen.cast.program) {
+    terminal.paragraph(
+        fmt::format("Whether your program gets its work done is judged by `dsys {} grade`.",
+                    offer.problem.name));
+  }
   cli::print_command("What else runs and is judged here: ",
                      fmt::format("dsys {} list {}", offer.problem.name, offer.words()), terminal);
 }
@@ -80,7 +102,7 @@ int demo(const Offer& offer, cli::DemoOptions options, cli::Terminal& terminal) 
     });
   }
   cli::print_verdicts(result, terminal);
-  print_demo_end(offer, chosen, terminal);
+  print_demo_end(offer, chosen, result, terminal);
   return result.is_fine() ? cli::exit_fine : cli::exit_violation;
 }
 

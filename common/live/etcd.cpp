@@ -145,7 +145,7 @@ std::optional<std::string> Etcd::ask(std::string_view path, std::string_view jso
                                      const std::function<void(const Datum&)>& visit) {
   const auto asked = call(path, json);
   site_.wait_until([&] { return asked->is_over(); }, answer_timeout);
-  if (asked->http_.answer().status == 0) return "does not answer";
+  if (asked->http_.answer().status == 0) return "does not answer as etcd does";
   std::optional<std::string> trouble = "answers, but not as etcd 3.4 or later does";
   asked->take([&](const Datum& answer) {
     if (const std::string error = error_in(answer); !error.empty())
@@ -240,7 +240,8 @@ void Etcd::tidy_up() {
   const auto trouble = ask("kv/deleterange", "{" + space_.all_keys() + "}");
   if (!trouble) return;
   throw net::Failure(
-      fmt::format("the etcd at {} {}; what may be left there goes by `etcdctl del --prefix {}`",
+      fmt::format("the etcd at {0} {1}; what may be left there goes by `etcdctl --endpoints {0} "
+                  "del --prefix {2}`",
                   members_[asked_].address.text, *trouble, space_.prefix));
 }
 

@@ -109,10 +109,10 @@ class LiveRun final : public check::Stage, public Observer {
       if (audience_.on_opening) audience_.on_opening(opening_);
       play_in_real_time(world, length);
     } catch (...) {
-      if (!setting_.is_own()) venue_->tidy_up();
+      tidy_up();
       throw;
     }
-    if (!setting_.is_own()) venue_->tidy_up();
+    tidy_up();
   }
 
   void observe(const Event& event) override {
@@ -124,6 +124,17 @@ class LiveRun final : public check::Stage, public Observer {
   }
 
  private:
+  void tidy_up() {
+    if (setting_.is_own()) return;
+    try {
+      venue_->tidy_up();
+    } catch (const net::Interrupted&) {
+      throw net::Failure(
+          fmt::format("interrupted while tidying up: what begins with {} may be left in {}",
+                      setting_.prefix, offer_.text()));
+    }
+  }
+
   void play_in_real_time(sim::World& world, Duration length) {
     name_leader(world);
     world.start();  // programs may take seconds to start, which are not the run's

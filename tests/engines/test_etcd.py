@@ -3,11 +3,13 @@
 import base64
 import http.client
 import json
+import os
 import random
 import re
 import signal
 import socket
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -31,6 +33,11 @@ def test_the_member_that_is_killed_is_the_leader_and_the_lock_goes_on(dsys):
     assert before[-1]["text"].startswith(crash["node"])
     assert not leaders[-1]["text"].startswith(crash["node"])
     assert outputs(run, "Acquired")[-1]["number"] > crash["number"]
+
+
+def test_a_program_that_does_nothing_is_told_so(dsys):
+    dsys.run("lock start mine")
+    assert "Nothing that this run is about" in dsys.run("lock demo mine --engine etcd").stdout
 
 
 # --- The simulated store beside the real one ---
@@ -175,6 +182,17 @@ def test_keys_and_leases_go_when_a_run_is_cut_short(dsys, theirs, ending):
     assert "leases" not in theirs.ask("lease/leases")
 
 
+def test_a_second_ctrl_c_says_what_may_be_left(dsys, theirs):
+    process = dsys.start(f"lock demo hung-work --endpoints {theirs.address}")
+    prefix = re.search(r"dsys-\w+", read_until(process, "r1 crashes"))[0]
+    os.kill(*theirs.program.servers(), signal.SIGSTOP)
+    process.send_signal(signal.SIGINT)
+    time.sleep(1)  # else the two may arrive as one, which takes longer and says the same
+    process.send_signal(signal.SIGINT)
+    errors = process.communicate()[1]
+    assert "may be left" in errors and prefix in errors
+
+
 def test_an_endpoint_where_nobody_listens_is_one_line(dsys):
     with socket.socket() as held:
         held.bind(("127.0.0.1", 0))
@@ -212,6 +230,7 @@ def test_servers_and_folder_go_even_if_dsys_is_killed(dsys):
         ("lock demo --engine redis", "lock runs on etcd or etcd:3"),
         ("lock demo --engine etcd:2", "lock runs on etcd or etcd:3"),
         ("lock check --engine etcd", "is for demo, break and list"),
+        ("lock demo etcd", "named by --engine etcd"),
         ("lock demo leader-dies", "add --engine etcd"),
         ("lock demo leader-dies --engine etcd:1", "it needs 3 members"),
         ("lock demo --endpoints 2379", "must be HOST:PORT"),

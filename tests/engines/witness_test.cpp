@@ -29,11 +29,12 @@ struct WitnessBench {
   void see_removal() { witness.see({WatchEventType::remove, {.key = "a", .mod_revision = 3}}); }
 
   template <typename Output>
-  std::optional<Output> told() {
-    const Moment moment;
+  std::optional<Output> told(Time now = {}) {
+    const Moment moment{.now = now};
     Random random{1};
     Effects effects;
     LockContext context(moment, random, effects);
+    witness.tell_grant(context, n1, {.id = 7, .ttl = 5});
     witness.tell(context);
     for (const Effect& effect : effects) {
       if (const auto* const output = check::emitted<Output>(effect)) return *output;
@@ -66,6 +67,18 @@ TEST_CASE_FIXTURE(WitnessBench, "a revocation whose answer died with a member is
   witness.attempt(n1, LeaseRevokeRequest{2, 7}).state = Attempt::State::in_doubt;
   see_removal();
   CHECK(told<KeyRemoved>().value().cause == Cause::revoked);
+}
+
+TEST_CASE_FIXTURE(WitnessBench, "a lease that ends before its promised time is put down to etcd") {
+  witness.see_promise(7, 5, 2s);
+  witness.see_promise(7, 5, 1s);
+  see_removal();
+  SUBCASE("early") {
+    CHECK(told<LeaseEnded>(6500ms).value().cause == broken_promise);
+  }
+  SUBCASE("in time") {
+    CHECK(told<LeaseEnded>(7s).value().cause == Cause::expired);
+  }
 }
 
 }  // namespace dsys::lock

@@ -57,7 +57,7 @@ class CacheVenue final : public live::Venue {
     if (!setting_.is_own()) {
       return fmt::format(
           "{}: keys in your Redis {}, which begin with {} and are removed afterwards. A cache that "
-          "crashes only takes new keys.",
+          "crashes comes back empty, and your Redis runs on.",
           cast, first.version(), setting_.prefix);
     }
     if (servers_.size() == 1)

@@ -104,18 +104,20 @@ Scenario old_price_scenario() {
 }
 
 Scenario cold_start_scenario() {
-  return {.id = "CA-SC10.2",
-          .name = "cold-start",
-          .title = "Redis is killed, and comes back empty",
-          .look_for = "three hits become three misses, and the database bears two loads at once",
-          .nodes = 1,
-          .nodes_max = 1,
-          .length = 14s,
-          .link = {.delay = sim::Delay::fixed(1ms)},
-          .script = {"2500ms crash k1", "2800ms restart k1",
-                     "say Redis is empty, and the database bears two loads at once"},
-          .properties = safety_and({"CA-W1", "CA-W2", "CA-W5"}),
-          .cast = reader_of_a_page};
+  return {
+      .id = "CA-SC10.2",
+      .name = "cold-start",
+      .title = "Redis is killed, and comes back empty",
+      .look_for = "three hits become three misses, and the database bears two loads at once",
+      .nodes = 1,
+      .nodes_max = 1,
+      .length = 14s,
+      .link = {.delay = sim::Delay::fixed(1ms)},
+      .script =
+          {"2500ms crash k1", "2800ms restart k1",
+           "say Redis has saved nothing: it is empty, and the database bears two loads at once"},
+      .properties = safety_and({"CA-W1", "CA-W2", "CA-W5"}),
+      .cast = reader_of_a_page};
 }
 
 Scenario one_of_five_scenario() {

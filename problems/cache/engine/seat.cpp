@@ -36,6 +36,7 @@ void RedisSeat::look(AnyContext& context) {
     hear(own, open_.front(), *reply);
     open_.pop_front();
   }
+  tell_hits(own);
   const bool is_silent =
       !open_.empty() && net::real_now() - open_.front().since > RedisServer::patience;
   if (is_silent && !server_.is_own()) give_up("does not answer");
@@ -46,7 +47,7 @@ void RedisSeat::look(AnyContext& context) {
   client.hang_up();
 }
 
-void RedisSeat::hear(SeatContext& context, const Request& request, const RedisReply& reply) const {
+void RedisSeat::hear(SeatContext& context, const Request& request, const RedisReply& reply) {
   if (!reply.trouble.empty()) give_up(reply.trouble);
   const auto result = script_result(reply);
   if (!result) give_up("does not run scripts as Redis does");
@@ -54,6 +55,9 @@ void RedisSeat::hear(SeatContext& context, const Request& request, const RedisRe
   if (const auto* const get = request.message->as<Get>()) {
     context.emit(*get);
     answer(context, request, *get, *result);
+    ++reads_;
+    if (result->word == "hit") ++hits_;
+    last_read_at_ = context.now();
   } else if (const auto* const fill = request.message->as<Fill>()) {
     context.emit(*fill);
     tell_fill(context, *fill, *result);
@@ -96,6 +100,16 @@ void RedisSeat::tell_fill(SeatContext& context, const Fill& fill,
   } else if (tells_ == Tells::each_step) {
     context.note("stores version {} of {}", fill.row.version, fill.key);
   }
+}
+
+// When a row of reads is over.
+void RedisSeat::tell_hits(SeatContext& context) {
+  constexpr unsigned reads_min = 3;
+  constexpr Duration lull = 500ms;
+  if (tells_ != Tells::surprises || reads_ < reads_min || context.now() - last_read_at_ < lull)
+    return;
+  context.note("had the row in {} of {} reads", hits_, reads_);
+  hits_ = reads_ = 0;
 }
 
 void RedisSeat::give_up(std::string_view trouble) const {

@@ -35,7 +35,8 @@ class RedisSeat final : public live::LiveNode {
     Time since{};           // by the machine's clock
   };
 
-  void hear(SeatContext& context, const Request& request, const RedisReply& reply) const;
+  void hear(SeatContext& context, const Request& request, const RedisReply& reply);
+  void tell_hits(SeatContext& context);
   void answer(SeatContext& context, const Request& request, const Get& get,
               const ScriptResult& result) const;
   void tell_fill(SeatContext& context, const Fill& fill, const ScriptResult& result) const;
@@ -46,6 +47,9 @@ class RedisSeat final : public live::LiveNode {
   Tells tells_;
   LeaseNumber last_lease_ = 0;
   std::deque<Request> open_;
+  unsigned reads_ = 0;  // since they were last told
+  unsigned hits_ = 0;
+  Time last_read_at_{};
 };
 
 }  // namespace dsys::cache

@@ -87,7 +87,8 @@ RedisReply RedisServer::ask(const RedisCommand& command) {
   std::optional<RedisReply> reply;
   site_.wait_until([&] { return (reply = client_.take()) || client_.is_cut_off(); }, patience);
   if (reply) return *reply;
-  return {.trouble = client_.is_cut_off() ? "cannot be reached" : "does not answer"};
+  return {.trouble =
+              client_.is_cut_off() ? "cannot be reached, or is no Redis" : "does not answer"};
 }
 
 }  // namespace dsys::cache

@@ -38,6 +38,29 @@ class LockVenue final : public live::Venue {
   std::optional<Witness> witness_;
 };
 
+// LK-S6 asks a client to stop before its lease ends, which it can only if etcd keeps its word. A
+// leader that wakes from a pause may not (etcd's issue 15247).
+struct BeliefInKeptLeases {
+  static constexpr auto id = "LK-S6";
+  std::unique_ptr<check::Judge> strict =
+      problem::properties_named(parts().properties, {id}).at(0).make_judge();
+
+  std::optional<std::string> observe(const Event& event) const {
+    const auto* const ended = output_of<LeaseEnded>(event);
+    if (ended != nullptr && ended->cause == broken_promise) return std::nullopt;
+    return strict->observe(event);
+  }
+};
+
+problem::Parts parts_on_etcd() {
+  problem::Parts all = parts();
+  for (auto& [text, make_judge] : all.properties) {
+    if (text.id == BeliefInKeptLeases::id)
+      make_judge = check::always<BeliefInKeptLeases>({}).make_judge;
+  }
+  return all;
+}
+
 // n1 works for eight seconds, which is longer than its lease; the others wait.
 Cast owner_at_work(const Players& implementation, unsigned nodes) {
   auto all = clients(nodes, 300ms);
@@ -112,9 +135,10 @@ std::vector<live::RealFlaw> real_flaws() {
 }  // namespace
 
 const live::Engine& engine() {
+  static const problem::Parts real_parts = parts_on_etcd();
   static const live::Engine on_etcd{
       .problem = problem(),
-      .parts = parts(),
+      .parts = real_parts,
       .members = {1, 3},
       .takes_endpoints = true,
       .scenarios = {{leader_dies_scenario(), 3},

@@ -72,9 +72,15 @@ void StoreSeat::hear(LockContext& context, Talk& talk, const Datum& said) {
     attempt->answer = message;
     attempt->answered_at = answer.rests_on;
   }
-  const auto* const grant = message->as<LeaseGrantResponse>();
-  if (grant != nullptr) witness_.tell_grant(context, talk.client, *grant);
-  if (grant != nullptr || message->as<LeaseKeepAliveResponse>() != nullptr) answer.rests_on = 0;
+  // These two say nothing of keys, so they need not wait.
+  if (const auto* const grant = message->as<LeaseGrantResponse>()) {
+    witness_.tell_grant(context, talk.client, *grant);
+    witness_.see_promise(grant->id, grant->ttl, talk.since);
+    answer.rests_on = 0;
+  } else if (const auto* const renewal = message->as<LeaseKeepAliveResponse>()) {
+    witness_.see_promise(renewal->id, renewal->ttl, talk.since);
+    answer.rests_on = 0;
+  }
   if (const auto* const ended = message->as<LeaseRevokeResponse>();
       ended != nullptr && ended->found) {
     answer.revoked = talk.request.as<LeaseRevokeRequest>()->id;

@@ -7,6 +7,8 @@
 namespace dsys::lock {
 namespace {
 
+constexpr Duration clock_slack = 20ms;  // between our clock and that of etcd, over a lease
+
 // What it has done to keys if it is answered, else what it may do.
 std::vector<RequestOp> operations_of(const Attempt& attempt) {
   if (const auto* const put = attempt.request.as<PutRequest>()) {
@@ -54,6 +56,10 @@ bool explains(const Attempt& attempt, const WatchEvent& change, LeaseId lease) {
 
 Attempt& Witness::attempt(NodeId client, const LockProtocol::Message& request) {
   return attempts_.emplace_back(Attempt{client, request, seen()});
+}
+
+void Witness::see_promise(LeaseId lease, Seconds ttl, Time asked_at) {
+  promised_until_[lease] = std::max<Time>(promised_until_[lease], asked_at + ttl * 1s);
 }
 
 void Witness::tell(LockContext& context) {
@@ -148,6 +154,14 @@ void Witness::tell_grant(LockContext& context, NodeId client, const LeaseGrantRe
 void Witness::tell_end(LockContext& context, LeaseId lease, Cause cause) {
   const auto ended = leases_.extract(lease);
   if (ended.empty()) return;
+  const Duration early = promised_until_[lease] - context.now();
+  if (cause == Cause::expired && early > clock_slack) {
+    context.note(
+        "breaks its word: the lease of {} ends {}ms early. No client can know that; only the token "
+        "protects now",
+        ended.mapped().client, early / 1ms);
+    cause = broken_promise;
+  }
   if (cause == Cause::expired)
     context.note("the lease of {} expires, and its key goes", ended.mapped().client);
   context.emit(LeaseEnded{lease, cause});

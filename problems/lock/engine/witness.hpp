@@ -25,6 +25,9 @@ struct Attempt {
   Revision answered_at = 0;
 };
 
+// A lease that etcd has ended before the time that it had promised: no other ends by this cause.
+constexpr Cause broken_promise = Cause::deleted;
+
 class Witness {
  public:
   explicit Witness(Revision first) : told_(first) {}
@@ -34,6 +37,9 @@ class Witness {
 
   // A change from the watch of all keys, in their order.
   void see(const WatchEvent& change) { untold_.push_back(change); }
+
+  // etcd has granted or renewed the lease, by a request that was sent at that time.
+  void see_promise(LeaseId lease, Seconds ttl, Time asked_at);
 
   // Emits the changes whose authors are known by now.
   void tell(LockContext& context);
@@ -60,6 +66,7 @@ class Witness {
   std::list<Attempt> attempts_;
   std::map<std::string, Key> keys_;
   std::map<LeaseId, LeaseGranted> leases_;
+  std::map<LeaseId, Time> promised_until_;
   Revision owner_since_ = 0;  // the creation of the oldest key; 0: there is none
 };
 
