@@ -44,7 +44,7 @@ struct EngineWords {
   void take_metrics_port(Words& words);
 
   // Throws UsageError if the engines were left out of this program.
-  static const LiveVerbs& built_in(const LiveVerbs* verbs);
+  static const LiveVerbs& built_in(const LiveVerbs* live);
 
   // For a verb that knows virtual time only: throws UsageError if the words name an engine.
   static void refuse(const Problem& problem, const Words& words);
