@@ -66,8 +66,8 @@ Address Site::take_address() {
   throw Failure(fmt::format("no port of 127.0.0.1 can be had ({})", std::strerror(errno)));
 }
 
-void Site::add_server(NodeId seat, std::vector<std::string> words) {
-  servers_.try_emplace(seat, folder(), to_string(seat), std::move(words));
+void Site::add_server(NodeId seat, const std::vector<std::string>& words) {
+  servers_.try_emplace(seat, folder(), to_string(seat), words);
 }
 
 void Site::start_servers() {

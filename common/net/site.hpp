@@ -34,7 +34,7 @@ class Site {
   Address take_address();                    // of the loopback interface, for a server
 
   // The process that is killed, started again and paused with this seat of the world.
-  void add_server(NodeId seat, std::vector<std::string> words);
+  void add_server(NodeId seat, const std::vector<std::string>& words);
   std::map<NodeId, Process>& servers() { return servers_; }
   void start_servers();
 
