@@ -128,7 +128,7 @@ void Servers::add_server(NodeId seat, const LockConfig& config, std::string_view
                {fmt::format("-Dznode.container.checkIntervalMs={}", config.container_check / 1ms),
                 "org.apache.zookeeper.server.quorum.QuorumPeerMain",
                 folder.write(fmt::format("{}/settings", seat), settings)});
-  site_.add_server(seat, std::move(words));
+  site_.add_server(seat, words);
 }
 
 // Scripts take s1 for the first leader. It has the highest id, so it wins an election in which it
