@@ -68,6 +68,9 @@ dsys_embed(${CMAKE_CURRENT_BINARY_DIR}/kit_files.cpp dsys::bridge
            ${CMAKE_CURRENT_SOURCE_DIR}/bridge ${kit_files})
 dsys_layer(cli QUICKLY GENERATED ${CMAKE_CURRENT_BINARY_DIR}/kit_files.cpp
   LIBRARIES dsys_problem dsys_screen CLI11::CLI11)
+if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT DSYS_TESTS)
+  target_compile_options(dsys_cli PRIVATE -Og)  # a first story waits for it
+endif()
 dsys_layer(verdict QUICKLY LIBRARIES dsys_history dsys_cli)
 dsys_layer(net QUICKLY LIBRARIES dsys_core)
 dsys_layer(live QUICKLY LIBRARIES dsys_net dsys_cli)
