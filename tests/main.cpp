@@ -1,2 +1,7 @@
 #define DOCTEST_CONFIG_IMPLEMENT_WITH_MAIN
+#include "tests/paths.hpp"
+
 #include <doctest/doctest.h>
+
+const char* const dsys::source_folder = DSYS_SOURCE;
+const char* const dsys::program_path = DSYS_PROGRAM;

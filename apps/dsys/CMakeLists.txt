@@ -31,3 +31,16 @@ target_link_libraries(dsys PRIVATE dsys_problems)
 set_target_properties(dsys PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 include(GNUInstallDirs)
 install(TARGETS dsys RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
+
+# A wrong line in a problem's texts stops the build.
+if(DSYS_TESTS)
+  add_executable(check_texts check_texts.cpp)
+  target_link_libraries(check_texts PRIVATE dsys_problems)
+  add_custom_command(
+    OUTPUT texts.checked
+    COMMAND check_texts
+    COMMAND ${CMAKE_COMMAND} -E touch texts.checked
+    DEPENDS check_texts
+    VERBATIM)
+  add_custom_target(checked_texts ALL DEPENDS texts.checked)
+endif()

@@ -90,7 +90,7 @@ TEST_CASE("a file that is no way is refused in one line") {
 }
 
 TEST_CASE("our own node behind the protocol is explored like the reference itself") {
-  const std::string node = " --exec \"" + std::string(DSYS_PROGRAM) + " raft node";
+  const std::string node = " --exec \"" + program + " raft node";
   for (const std::string name : {"lost-answer", "lost-power"}) {
     CHECK(explored_counts(name + node + "\"") == explored_counts(name));
   }

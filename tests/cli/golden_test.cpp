@@ -5,6 +5,7 @@
 #include "apps/dsys/problems.hpp"
 #include "common/core/hash.hpp"
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 #include <doctest/doctest.h>
 
@@ -32,7 +33,8 @@ std::vector<std::string> golden_files(bool digests) {
   std::vector<std::string> files;
   for (const cli::PlannedProblem& one : all_problems()) {
     if (one.problem == nullptr) continue;
-    const std::string folder = DSYS_SOURCE "/tests/" + std::string(one.name) + "/golden";
+    const std::string folder = source_folder + ("/tests/" + std::string(one.name) + "/golden");
+    if (!std::filesystem::exists(folder)) continue;  // a new problem has none yet
     for (const auto& file : std::filesystem::directory_iterator(folder)) {
       const bool is_digests = file.path().filename() == "digests";
       if (is_digests == digests) files.push_back(file.path().string());

@@ -1,6 +1,8 @@
 // Runs the program as a user does, through a shell.
 #pragma once
 
+#include "tests/paths.hpp"
+
 #include <nlohmann/json_fwd.hpp>
 
 #include <string>
@@ -11,7 +13,7 @@ namespace dsys {
 using Json = nlohmann::json;
 
 // Its path, for commands in which it starts itself.
-inline const std::string program = DSYS_PROGRAM;
+inline const std::string program = program_path;
 
 struct Ran {
   int status = 0;

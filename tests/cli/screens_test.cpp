@@ -198,7 +198,7 @@ TEST_CASE("a section that is not there is one line with those that are, and stat
 TEST_CASE("on a screen a long reading goes through the pager, and is shown if there is none") {
   const auto on_screen = [](const std::string& words, const std::string& pager) {
     return run_shell("export TERM=xterm LC_ALL=C.UTF-8 PAGER='" + pager +
-                     "'; script -qec \"stty rows 20 cols 80; " DSYS_PROGRAM " " + words +
+                     "'; script -qec \"stty rows 20 cols 80; " + program + " " + words +
                      "\" /dev/null; status=$?; cat paged; exit $status");
   };
   const Ran paged = on_screen("raft read", "cat >paged");
@@ -220,9 +220,9 @@ TEST_CASE("on a screen a long reading goes through the pager, and is shown if th
 
 TEST_CASE("what the pager has shown counts as read, and no more") {
   const auto read_with = [](const std::string& pager) {
-    const Ran ran = run_shell("export TERM=xterm PAGER='" + pager +
-                              "'; script -qec \"stty rows 20 cols 80; " DSYS_PROGRAM
-                              " raft read\" /dev/null >/dev/null; dsys progress");
+    const Ran ran =
+        run_shell("export TERM=xterm PAGER='" + pager + "'; script -qec \"stty rows 20 cols 80; " +
+                  program + " raft read\" /dev/null >/dev/null; dsys progress");
     return ran.out.substr(ran.out.find("raft"), 60);
   };
   CHECK(has(read_with("cat >paged"), "read 15 of 15"));

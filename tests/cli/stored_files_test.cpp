@@ -1,5 +1,6 @@
 // Files that another dsys has written, or that a person has edited and saved.
 #include "tests/cli/program.hpp"
+#include "tests/paths.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -9,7 +10,7 @@
 namespace dsys {
 namespace {
 
-const std::string first_ways = "'" DSYS_SOURCE "/tests/promises/a016dad/ways'/";
+const std::string first_ways = "'" + std::string(source_folder) + "/tests/promises/a016dad/ways'/";
 
 Ran with_progress(const std::string& text, const std::string& command) {
   return run_shell("mkdir -p state/dsys; echo '" + text + "' >state/dsys/progress.json; " +

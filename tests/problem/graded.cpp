@@ -5,6 +5,7 @@
 #include "common/cli/grade.hpp"
 #include "common/cli/shrinking.hpp"
 #include "common/study/grading.hpp"
+#include "tests/paths.hpp"
 #include "tests/problem/written.hpp"
 
 #include <doctest/doctest.h>
@@ -47,7 +48,7 @@ using Losers = std::map<std::string, std::vector<std::string>>;
 
 Losers losers_of(const problem::Problem& problem) {
   Losers losers;
-  std::ifstream file(fmt::format("{}/tests/{}/losers.txt", DSYS_SOURCE, problem.name));
+  std::ifstream file(fmt::format("{}/tests/{}/losers.txt", source_folder, problem.name));
   REQUIRE(file.good());
   for (std::string line; std::getline(file, line);) {
     if (line.empty() || line.front() == '#') continue;

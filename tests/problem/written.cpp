@@ -1,4 +1,5 @@
 #include "tests/problem/written.hpp"
+#include "tests/paths.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -25,7 +26,7 @@ std::string without_last_column(const std::string& table) {
 
 void check_written(const std::string& folder, const std::string& name, const std::string& table,
                    Measured measured) {
-  const std::string path = fmt::format("{}/{}/README.md", DSYS_SOURCE, folder);
+  const std::string path = fmt::format("{}/{}/README.md", source_folder, folder);
   std::stringstream text;
   text << std::ifstream(path).rdbuf();
   std::string readme = text.str();

@@ -1,5 +1,6 @@
 // Markdown as it appears on a screen.
 #include "common/study/markdown.hpp"
+#include "tests/paths.hpp"
 
 #include <doctest/doctest.h>
 
@@ -50,7 +51,7 @@ constexpr const char* readings[] = {"README.md", "problems/raft/README.md",
 constexpr unsigned widths[] = {40, 80, 140};
 
 std::string reading_at(const std::string& path) {
-  std::ifstream file(std::string(DSYS_SOURCE) + "/" + path);
+  std::ifstream file(std::string(source_folder) + "/" + path);
   std::ostringstream text;
   text << file.rdbuf();
   REQUIRE(text.str().size() > 1000);
