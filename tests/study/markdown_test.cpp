@@ -51,7 +51,7 @@ constexpr const char* readings[] = {"README.md", "problems/raft/README.md",
 constexpr unsigned widths[] = {40, 80, 140};
 
 std::string reading_at(const std::string& path) {
-  std::ifstream file(std::string(source_folder) + "/" + path);
+  std::ifstream file(std::string(dsys::source_folder) + "/" + path);
   std::ostringstream text;
   text << file.rdbuf();
   REQUIRE(text.str().size() > 1000);
