@@ -33,6 +33,9 @@ struct Flaw {
   Implementation implementation;
 };
 
+// For a role that has one letter under test, and another beside the nodes under test.
+constexpr char any_letter = '*';
+
 // A row of a problem's flaws.cpp: what is told of a flaw, and the one thing that is replaced.
 template <typename Rules>
 struct FlawRow {
@@ -50,14 +53,6 @@ struct FlawRow {
   // The nodes that have the bend or the detour: those whose names begin with this.
   char letter = 'n';
 };
-
-// The reference's rules, changed by `swap`.
-template <typename Rules, typename Swap>
-Rules swapped(const Rules& reference, Swap swap) {
-  Rules rules = reference;
-  swap(rules);
-  return rules;
-}
 
 // In how many decisions two tables of rules differ. Rules are described.
 template <typename Rules>
@@ -107,6 +102,24 @@ void change_written(Effects& effects, Change change) {
     write->record = changed;
   }
 }
+
+// Drops each message of that type that is sent, or each timer that is set.
+template <typename Message>
+void drop_sent(Effects& effects) {
+  std::erase_if(effects, [](const Effect& one) { return sent_message<Message>(one) != nullptr; });
+}
+template <typename Timer>
+void drop_set(Effects& effects) {
+  std::erase_if(effects, [](const Effect& one) { return timer_set<Timer>(one) != nullptr; });
+}
+
+// --- Mistakes that several problems have ---
+
+// A bend: what should come after the sync comes before it.
+void sync_last(const Input& input, Effects& effects);
+
+// A detour: once it has started, the node is told the date when it asks what time it is.
+NodeFactory by_the_date(NodeFactory node);
 
 // --- Nodes out of rules ---
 

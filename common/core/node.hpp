@@ -6,6 +6,7 @@
 #include "common/core/assert.hpp"
 #include "common/core/context.hpp"
 #include "common/core/encode.hpp"
+#include "common/core/give.hpp"
 #include "common/core/rename.hpp"
 
 #include <functional>
@@ -99,7 +100,7 @@ Implementation implementation(Make make) {
 // An invariant that does not hold in a node of ours is the node's failure.
 [[noreturn]] void fail(NodeId self, const BrokenInvariant& broken);
 
-// A node that is a value: an aggregate with the three handlers.
+// A node that is a value: an aggregate with `on_start` and its handlers (give.hpp).
 template <Protocol P, typename Value>
 class ValueNode final : public Node {
  public:
@@ -114,11 +115,11 @@ class ValueNode final : public Node {
   }
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override {
     Context<P> own(context);
-    guarded(context.self(), [&] { value_.on_message(own, from, typename P::Message(message)); });
+    guarded(context.self(), [&] { wake(value_, own, from, typename P::Message(message)); });
   }
   void on_timer(AnyContext& context, const SharedValue& timer) override {
     Context<P> own(context);
-    guarded(context.self(), [&] { value_.on_timer(own, typename P::Timer(timer)); });
+    guarded(context.self(), [&] { wake(value_, own, typename P::Timer(timer)); });
   }
   std::unique_ptr<Node> clone() const override { return std::make_unique<ValueNode>(value_); }
   void encode_to(std::string& out) const override { encode(out, value_); }

@@ -1,5 +1,7 @@
 #include "problems/cache/node.hpp"
 
+#include "common/core/assert.hpp"
+
 #include <algorithm>
 #include <span>
 #include <string>
@@ -30,10 +32,12 @@ void Application::handle(CacheContext& context, NodeId from, const ReadRequest& 
 }
 
 void Application::ask_cache(CacheContext& context, const std::string& key) {
+  Search& search = searches.at(key);
+  DSYS_INVARIANT(!search.askers.empty());  // 2
   const NodeId owner = rules->owner_of(ring, key);
   if (owner == NodeId{}) return load(context, key, owner, 0);
   const Call call = ++calls;
-  searches.at(key).call = call;
+  search.call = call;
   context.send(owner, Get{call, key, caches.at(owner)});
   context.set_timer(CacheTimeout{call}, config.cache_timeout);
 }
@@ -85,8 +89,8 @@ void Application::answer(CacheContext& context, const std::string& key, Status s
   for (const Asker& one : search.mapped().askers) {
     context.send(one.user, ReadReply{one.request, status, row});
   }
-  const Time until = search.mapped().since + rules->local_life(config);
-  if (status != Status::ok || until <= context.now()) return;
+  const Time until = search.mapped().since + config.local_time;
+  if (status != Status::ok || !rules->is_worth_keeping(until, context.now())) return;
   std::erase_if(local, [&](const auto& one) { return one.second.until <= context.now(); });
   local[key] = {row, until};
 }
@@ -130,7 +134,10 @@ void Application::end_write(CacheContext& context, Call call) {
 
 // A write is done: the database's log will tell the cache. A read goes past it.
 void Application::handle(CacheContext& context, const CacheTimeout& timer) {
-  if (writes.contains(timer.call)) return end_write(context, timer.call);
+  if (writes.contains(timer.call)) {
+    DSYS_INVARIANT(writes.at(timer.call).version != 0);  // 3
+    return end_write(context, timer.call);
+  }
   const auto search = std::find_if(searches.begin(), searches.end(),
                                    [&](const auto& one) { return one.second.call == timer.call; });
   if (search != searches.end()) load(context, std::string(search->first), NodeId{}, 0);

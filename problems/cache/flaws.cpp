@@ -31,32 +31,23 @@ void invent(const Input& input, Effects& effects) {
 }
 
 // The loop that would remove something never comes to it.
-const Rules dead_branch = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_fresh = [](const Copy&, Time) { return true; };
-  rules.is_full = [](std::size_t, std::size_t) { return false; };
-});
+constexpr Rules dead_branch{.is_fresh = [](const Copy&, Time) { return true; },
+                            .is_full = [](std::size_t, std::size_t) { return false; }};
 
 // The program waits for workers that never end, and what stands behind that is never reached.
 void never_answer(const Input& /*input*/, Effects& effects) {
-  std::erase_if(effects, [](const Effect& effect) {
-    return check::sent_message<GetReply>(effect) != nullptr;
-  });
+  check::drop_sent<GetReply>(effects);
 }
 
-const Rules no_bound = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_full = [](std::size_t, std::size_t) { return false; };
-});
+constexpr Rules no_bound{.is_full = [](std::size_t, std::size_t) { return false; }};
 
 // Who is popular stays, however old it is.
-const Rules lru_as_expiry = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_fresh = [](const Copy& copy, Time now) { return copy.uses > 3 || now < copy.expires; };
-});
+constexpr Rules lru_as_expiry{
+    .is_fresh = [](const Copy& copy, Time now) { return copy.uses > 3 || now < copy.expires; }};
 
 // --- Old rows ---
 
-const Rules takes_all_fills = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_fill = [](const Fill&, const Known&) { return true; };
-});
+constexpr Rules takes_all_fills{.may_fill = [](const Fill&, const Known&) { return true; }};
 
 // Tells the cache as soon as a user wants to write, and not when the database has done it.
 struct DeletesFirst {
@@ -98,21 +89,21 @@ void set_on_write(const Input& /*input*/, Effects& effects) {
   }
 }
 
-const Rules no_ttl = check::swapped(reference_rules, [](Rules& rules) {
-  rules.lifetime = [](const CacheConfig&, const Row&, Random&) { return for_ever; };
-});
+constexpr Rules no_ttl{
+    .lifetime = [](const CacheConfig&, const Row&, Random&) { return for_ever; }};
 
 void load_from_replica(const Input& /*input*/, Effects& effects) {
   check::change_sent<Load>(effects, [](Load& load) { load.replica = true; });
 }
 
-const Rules wall_clock = check::swapped(reference_rules, [](Rules& rules) {
-  rules.clock = [](const CacheContext& context) { return context.wall_clock().time_since_epoch(); };
-});
+// A cache goes by the date; an application keeps its clock.
+NodeFactory expire_by_the_date(NodeFactory node) {
+  const bool is_cache =
+      dynamic_cast<ValueNode<CacheProtocol, CacheServer>*>(node().get()) != nullptr;
+  return is_cache ? check::by_the_date(std::move(node)) : node;
+}
 
-const Rules reused_node = check::swapped(reference_rules, [](Rules& rules) {
-  rules.must_forget = [](Tenure, Tenure) { return false; };
-});
+constexpr Rules reused_node{.must_forget = [](Tenure, Tenure) { return false; }};
 
 // Says that it is done, and tells the database in a moment.
 struct WritesBehind {
@@ -127,46 +118,32 @@ struct WritesBehind {
 
 // --- Too much at once ---
 
-const Rules stampede = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_lease_good = [](Duration, Duration) { return false; };
-});
+constexpr Rules stampede{.is_lease_good = [](Duration, Duration) { return false; }};
 
-const Rules eternal_lease = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_lease_good = [](Duration, Duration) { return true; };
-});
+constexpr Rules eternal_lease{.is_lease_good = [](Duration, Duration) { return true; }};
 
-const Rules same_ttl = check::swapped(reference_rules, [](Rules& rules) {
-  rules.lifetime = [](const CacheConfig& config, const Row& row, Random&) {
-    return row.exists ? config.ttl : config.absent_ttl;
-  };
-});
+constexpr Rules same_ttl{.lifetime = [](const CacheConfig& config, const Row& row, Random&) {
+  return row.exists ? config.ttl : config.absent_ttl;
+}};
 
-const Rules no_negative = check::swapped(reference_rules, [](Rules& rules) {
-  rules.lifetime = [](const CacheConfig& config, const Row& row, Random& random) {
-    return row.exists ? reference_rules.lifetime(config, row, random) : Duration{};
-  };
-});
+constexpr Rules no_negative{
+    .lifetime = [](const CacheConfig& config, const Row& row, Random& random) {
+      return row.exists ? reference_rules.lifetime(config, row, random) : Duration{};
+    }};
 
-const Rules no_limit = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_load = [](std::size_t, std::size_t) { return true; };
-});
+constexpr Rules no_limit{.may_load = [](std::size_t, std::size_t) { return true; }};
 
-const Rules hot_key = check::swapped(reference_rules, [](Rules& rules) {
-  rules.local_life = [](const CacheConfig&) { return Duration{}; };
-});
+constexpr Rules hot_key{.is_worth_keeping = [](Time, Time) { return false; }};
 
 // --- Who has what ---
 
-const Rules no_ageing = check::swapped(
-    reference_rules, [](Rules& rules) { rules.aged = [](std::uint64_t uses) { return uses; }; });
+constexpr Rules no_ageing{.aged = [](std::uint64_t uses) { return uses; }};
 
-const Rules mod_n = check::swapped(reference_rules, [](Rules& rules) {
-  rules.owner_of = [](const hashring::Ring& ring, std::string_view key) {
-    const auto members = ring.members();
-    if (members.empty()) return NodeId{};
-    return *parse_node_id(members[hash_text(key) % members.size()].name);
-  };
-});
+constexpr Rules mod_n{.owner_of = [](const hashring::Ring& ring, std::string_view key) {
+  const auto members = ring.members();
+  if (members.empty()) return NodeId{};
+  return *parse_node_id(members[hash_text(key) % members.size()].name);
+}};
 
 // In the order in which an answer grows: what is there, for how long, which version, and who loads.
 const std::vector<check::FlawRow<Rules>> flaw_rows{
@@ -203,7 +180,8 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
     {.id = "cache.wall-clock-ttl",
      .story = "The end of a row is a date, and the date goes back by an hour.",
      .exposures = {{"CA-S5", "clock", 1}},
-     .rules = &wall_clock},
+     .detour = expire_by_the_date,
+     .letter = check::any_letter},
     {.id = "cache.lost-invalidate",
      .story = "Rows live until they are told to be invalid, and the message is lost.",
      .exposures = {{"CA-S5", "lost-invalidations", 1}, {"CA-S1", "lost-invalidations", 5}},

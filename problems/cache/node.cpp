@@ -18,7 +18,7 @@ void CacheServer::on_start(CacheContext& context, std::span<const CacheProtocol:
 
 void CacheServer::handle(CacheContext& context, NodeId from, const Get& message) {
   join(context, message.tenure);
-  const Time now = rules->clock(context);
+  const Time now = context.now();
   GetReply reply{.call = message.call, .key = message.key, .outcome = Outcome::wait};
   const auto found = copies.find(message.key);
   if (found != copies.end() && rules->is_fresh(found->second, now)) {
@@ -46,14 +46,16 @@ LeaseNumber CacheServer::good_lease(const std::string& key, Time now) const {
 // 0 if somebody has one that is good.
 LeaseNumber CacheServer::grant_lease(const std::string& key, Time now) {
   if (good_lease(key, now) != 0) return 0;
-  leases[key] = {++next_lease, now};
+  Lease& lease = leases[key];
+  DSYS_INVARIANT(lease.number <= next_lease);  // 1
+  lease = {++next_lease, now};
   return next_lease;
 }
 
 // --- A row comes ---
 
 void CacheServer::handle(CacheContext& context, NodeId /*from*/, const Fill& message) {
-  const Time now = rules->clock(context);
+  const Time now = context.now();
   const Known known = known_of(message.key, now);
   if (!rules->may_fill(message, known)) {
     context.note("refuses version {} of {}: {}", message.row.version, message.key,
@@ -84,7 +86,7 @@ void CacheServer::put(CacheContext& context, const Fill& fill, Duration load_tim
   Copy& copy = found == copies.end() ? copies[fill.key] : found->second;
   if (found == copies.end()) count_use(copy);
   copy.row = fill.row;
-  copy.expires = rules->clock(context) + rules->lifetime(config, fill.row, context.random());
+  copy.expires = context.now() + rules->lifetime(config, fill.row, context.random());
   copy.load_time = load_time;
 }
 
@@ -115,7 +117,7 @@ void CacheServer::handle(CacheContext& context, NodeId from, const Invalidate& m
   if (is_old) copies.erase(copy);
   Tombstone& tombstone = tombstones[message.key];
   tombstone.version = std::max(tombstone.version, message.version);
-  tombstone.until = rules->clock(context) + config.memory;
+  tombstone.until = context.now() + config.memory;
   context.send(from, Invalidated{message.key, message.version});
 }
 
@@ -130,8 +132,8 @@ void CacheServer::join(CacheContext& context, Tenure told) {
   tenure = std::max(tenure, told);
 }
 
-void CacheServer::on_timer(CacheContext& context, const CacheProtocol::Timer& /*timer*/) {
-  const Time now = rules->clock(context);
+void CacheServer::handle(CacheContext& context, const Sweep& /*timer*/) {
+  const Time now = context.now();
   std::erase_if(copies, [&](const auto& one) { return !rules->is_fresh(one.second, now); });
   std::erase_if(tombstones, [&](const auto& one) { return one.second.until <= now; });
   std::erase_if(leases, [&](const auto& one) {

@@ -5,12 +5,16 @@
 // and a cache may forget everything at any time. It leaves out values, and how the list of caches
 // is agreed on.
 //
-// At any time:
-//   A cache has no row that is older than the latest Invalidate that it remembers.
-//   A row has come in with a lease that was good, and of each key one lease is good.
-//   An application has one load of a key open, and `loads_max` of all.
+// The rules see to it that a row comes in only with a good lease, that it is no older than the
+// latest Invalidate that the cache remembers, and that no more than `loads_max` loads are open.
+//
+// Invariants:
+//   1. A key has one lease, and a new one has a higher number, so an old fill never matches.
+//   2. An application searches for a key once for all who wait, and only while somebody does.
+//   3. A write waits for the cache only after the database has stored it.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/cache/rules.hpp"
 
 #include <cstdint>
@@ -52,18 +56,15 @@ struct CacheServer {
   std::uint64_t uses = 0;  // of all copies
   Tenure tenure = 0;       // 0: it has not heard of any
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<Get, Fill, Invalidate>;
+  using Timers = Handled<Sweep>;
   void on_start(CacheContext& context, std::span<const CacheProtocol::Record> disk);
-  void on_timer(CacheContext& context, const CacheProtocol::Timer& timer);
-  void on_message(CacheContext& context, NodeId from, const CacheProtocol::Message& message) {
-    message.visit([&](const auto& received) { handle(context, from, received); });
-  }
 
+  void handle(CacheContext& context, const Sweep& timer);
   void handle(CacheContext& context, NodeId from, const Get& message);
   void handle(CacheContext& context, NodeId from, const Fill& message);
   void handle(CacheContext& context, NodeId from, const Invalidate& message);
-  template <typename Other>
-  void handle(CacheContext&, NodeId, const Other&) {}
 
   void join(CacheContext& context, Tenure told);
   LeaseNumber good_lease(const std::string& key, Time now) const;
@@ -128,14 +129,11 @@ struct Application {
   std::map<std::string, LocalCopy> local{};
   Call calls = 0;
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages =
+      Handled<ReadRequest, GetReply, Loaded, WriteRequest, Stored, Invalidated, SetCaches>;
+  using Timers = Handled<AskAgain, CacheTimeout, DatabaseTimeout>;
   void on_start(CacheContext& context, std::span<const CacheProtocol::Record> disk);
-  void on_timer(CacheContext& context, const CacheProtocol::Timer& timer) {
-    timer.visit([&](const auto& expired) { handle(context, expired); });
-  }
-  void on_message(CacheContext& context, NodeId from, const CacheProtocol::Message& message) {
-    message.visit([&](const auto& received) { handle(context, from, received); });
-  }
 
   // --- A user reads ---
   void handle(CacheContext& context, NodeId from, const ReadRequest& message);
@@ -153,12 +151,6 @@ struct Application {
   void handle(CacheContext& context, const DatabaseTimeout& timer);
 
   void handle(CacheContext& context, NodeId from, const SetCaches& message);
-
-  // --- What others send and set ---
-  template <typename Other>
-  void handle(CacheContext&, NodeId, const Other&) {}
-  template <typename Other>
-  void handle(CacheContext&, const Other&) {}
 
   void adopt(const std::vector<Listed>& list);
   void ask_cache(CacheContext& context, const std::string& key);

@@ -3,6 +3,7 @@
 // must be thought of.
 #pragma once
 
+#include "common/core/rule.hpp"
 #include "problems/cache/messages.hpp"
 #include "problems/hashring/ring.hpp"
 
@@ -33,40 +34,65 @@ struct Known {
 struct Rules {
   // --- A cache ---
 
-  // A clock that never jumps: the date may.
-  Time (*clock)(const CacheContext& context);
-  bool (*is_fresh)(const Copy& copy, Time now);
-  // Not the same for all, or what was filled together expires together.
-  Duration (*lifetime)(const CacheConfig& config, const Row& row, Random& random);
-  // Soon it will expire: the less is left, and the longer a load takes, the more probable.
-  bool (*is_refresh_due)(Duration left, Duration load_time, Random& random);
+  // A row is served until it expires, by a clock that never jumps: the date may.
+  DSYS_RULE(bool, is_fresh, (const Copy& copy, Time now)) { return now < copy.expires; }
+
+  // Not the same for all, or what was filled together expires together. Up to a fifth shorter.
+  DSYS_RULE(Duration, lifetime, (const CacheConfig& config, const Row& row, Random& random)) {
+    const Duration longest = row.exists ? config.ttl : config.absent_ttl;
+    return longest - random.between(Duration{}, longest / 5);
+  }
+
+  // Soon it will expire: the less is left, and the longer a load takes, the more probable. XFetch
+  // (Vattani, Chierichetti and Lowenstein 2015), with beta = 1.
+  DSYS_RULE(bool, is_refresh_due, (Duration left, Duration load_time, Random& random)) {
+    return left < 20 * load_time && left <= random.exponential(load_time);
+  }
 
   // One loads, and the others wait; but not for ever.
-  bool (*is_lease_good)(Duration age, Duration lease_time);
-  // An old row may come late.
-  bool (*may_fill)(const Fill& fill, const Known& known);
+  DSYS_RULE(bool, is_lease_good, (Duration age, Duration lease_time)) { return age < lease_time; }
 
-  bool (*is_full)(std::size_t copies, std::size_t capacity);
-  bool (*goes_first)(const Copy& one, const Copy& other, Eviction eviction);
+  // An old row may come late. The same version may come again: then it is good for another while.
+  DSYS_RULE(bool, may_fill, (const Fill& fill, const Known& known)) {
+    return fill.lease != 0 && fill.lease == known.lease && fill.row.version >= known.version;
+  }
+
+  // Memory is bounded: beyond this, one row goes for each that comes.
+  DSYS_RULE(bool, is_full, (std::size_t copies, std::size_t capacity)) {
+    return copies >= capacity;
+  }
+
+  // The row that was used longest ago; with LFU, first the one that was used least often.
+  DSYS_RULE(bool, goes_first, (const Copy& one, const Copy& other, Eviction eviction)) {
+    const bool counts = eviction == Eviction::lfu && one.uses != other.uses;
+    return counts ? one.uses < other.uses : one.used_at < other.used_at;
+  }
+
   // What was popular once would stay for ever.
-  std::uint64_t (*aged)(std::uint64_t uses);
+  DSYS_RULE(std::uint64_t, aged, (std::uint64_t uses)) { return uses < 2 ? 1 : uses / 2; }
 
-  // Who was away has missed what became invalid meanwhile.
-  bool (*must_forget)(Tenure told, Tenure own);
+  // Who was away has missed what became invalid meanwhile. Who has just begun has nothing to
+  // forget.
+  DSYS_RULE(bool, must_forget, (Tenure told, Tenure own)) { return own != 0 && told > own; }
 
   // --- An application ---
 
   // All must agree, and few keys may move when a cache comes or goes.
-  NodeId (*owner_of)(const hashring::Ring& ring, std::string_view key);
+  DSYS_RULE(NodeId, owner_of, (const hashring::Ring& ring, std::string_view key)) {
+    const auto owner = ring.owner(key);
+    return owner ? *parse_node_id(*owner) : NodeId{};
+  }
+
   // The database is sized for the misses, and not for everything.
-  bool (*may_load)(std::size_t open, std::size_t most);
+  DSYS_RULE(bool, may_load, (std::size_t open, std::size_t most)) { return open < most; }
+
   // A key that everybody wants has one owner: so it is kept here, too, for a moment.
-  Duration (*local_life)(const CacheConfig& config);
+  DSYS_RULE(bool, is_worth_keeping, (Time until, Time now)) { return now < until; }
 };
 BOOST_DESCRIBE_STRUCT(Rules, (),
-                      (clock, is_fresh, lifetime, is_refresh_due, is_lease_good, may_fill, is_full,
-                       goes_first, aged, must_forget, owner_of, may_load, local_life))
+                      (is_fresh, lifetime, is_refresh_due, is_lease_good, may_fill, is_full,
+                       goes_first, aged, must_forget, owner_of, may_load, is_worth_keeping))
 
-extern const Rules reference_rules;
+inline constexpr Rules reference_rules{};
 
 }  // namespace dsys::cache

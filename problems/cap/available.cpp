@@ -10,13 +10,15 @@ void AvailableReplica::on_start(StoreContext& context,
                                 std::span<const StoreProtocol::Record> disk) {
   for (const auto& record : disk) {
     const auto* const accepted = record.as<Accepted>();
-    if (accepted != nullptr) DSYS_INVARIANT(take(log, accepted->update));  // 2
+    if (accepted == nullptr) continue;
+    const bool is_next = take(log, accepted->update);
+    DSYS_INVARIANT(is_next);  // 2
   }
   if (!disk.empty()) context.sync();  // 1: after a crash records come back that no sync has covered
   context.set_timer(GossipInterval{}, config.gossip_interval);
 }
 
-void AvailableReplica::on_timer(StoreContext& context, const StoreProtocol::Timer& /*timer*/) {
+void AvailableReplica::handle(StoreContext& context, const GossipInterval& /*timer*/) {
   const Digest digest{clock_of(log)};
   for (const NodeId replica : config.replicas) {
     if (replica != context.self()) context.send(replica, digest);

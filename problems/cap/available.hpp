@@ -30,12 +30,11 @@ struct AvailableReplica {
   std::map<NodeId, Call> last_calls;  // of each client: what comes twice is done once
   std::map<NodeId, Request> waiting;  // until this replica knows what their clients have seen
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<Request, Digest, Updates>;
+  using Timers = Handled<GossipInterval>;
   void on_start(StoreContext& context, std::span<const StoreProtocol::Record> disk);
-  void on_timer(StoreContext& context, const StoreProtocol::Timer& timer);
-  void on_message(StoreContext& context, NodeId from, const StoreProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
+  void handle(StoreContext& context, const GossipInterval& timer);
 
   // --- A client asks ---
   void handle(StoreContext& context, NodeId from, const Request& message);

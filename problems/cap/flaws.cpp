@@ -9,7 +9,6 @@
 #include <map>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace dsys::cap {
@@ -24,56 +23,40 @@ NodeFactory replica_of(NodeId /*self*/, const StoreConfig& config, const Rules& 
 
 // --- Swapped rules ---
 
-const Rules cp_swapped = check::swapped(reference_rules, [](Rules& rules) {
-  rules.quorums = [](std::size_t) { return Quorums{.read = 1, .write = 1}; };
-});
+constexpr Rules cp_swapped{.quorums = [](std::size_t) { return Quorums{.read = 1, .write = 1}; }};
 
-const Rules ca_swapped = check::swapped(reference_rules, [](Rules& rules) {
-  rules.quorums = [](std::size_t replicas) { return Quorums{.read = 1, .write = replicas}; };
-});
+constexpr Rules ca_swapped{
+    .quorums = [](std::size_t replicas) { return Quorums{.read = 1, .write = replicas}; }};
 
-const Rules read_replica = check::swapped(reference_rules, [](Rules& rules) {
-  rules.quorums = [](std::size_t replicas) {
-    return Quorums{.read = 1, .write = reference_rules.quorums(replicas).write};
-  };
-});
+constexpr Rules read_replica{.quorums = [](std::size_t replicas) {
+  return Quorums{.read = 1, .write = reference_rules.quorums(replicas).write};
+}};
 
-const Rules half_is_enough = check::swapped(reference_rules, [](Rules& rules) {
-  rules.quorums = [](std::size_t replicas) {
-    return Quorums{.read = (replicas + 1) / 2, .write = (replicas + 1) / 2};
-  };
-});
+constexpr Rules half_is_enough{.quorums = [](std::size_t replicas) {
+  return Quorums{.read = (replicas + 1) / 2, .write = (replicas + 1) / 2};
+}};
 
-const Rules anybody_counts = check::swapped(reference_rules, [](Rules& rules) {
-  rules.keeps_copies = [](const std::vector<NodeId>&, NodeId) { return true; };
-});
+constexpr Rules anybody_counts{
+    .keeps_copies = [](const std::vector<NodeId>&, NodeId) { return true; }};
 
-const Rules no_writeback = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_settled = [](const std::vector<Stamp>&) { return true; };
-});
+constexpr Rules no_writeback{.is_settled = [](const std::vector<Stamp>&) { return true; }};
 
-const Rules timeout_means_failed = check::swapped(reference_rules, [](Rules& rules) {
-  rules.outcome_in_time = [](Action, bool) { return Outcome::unavailable; };
-});
+constexpr Rules timeout_means_failed{
+    .outcome_in_time = [](Action, bool) { return Outcome::unavailable; }};
 
-const Rules latest_date = check::swapped(reference_rules, [](Rules& rules) {
-  rules.replaces = [](const Update& update, const Update& other) {
-    const bool are_values = update.action == Action::put && other.action == Action::put;
-    return are_values ? update.date > other.date : reference_rules.replaces(update, other);
-  };
-});
+constexpr Rules latest_date{.replaces = [](const Update& update, const Update& other) {
+  const bool are_values = update.action == Action::put && other.action == Action::put;
+  return are_values ? update.date > other.date : reference_rules.replaces(update, other);
+}};
 
-const Rules one_side_wins = check::swapped(reference_rules, [](Rules& rules) {
-  rules.replaces = [](const Update& update, const Update& other) {
-    const bool is_apart = count_in(update.seen, other.origin) < other.number &&
-                          count_in(other.seen, update.origin) < update.number;
-    return is_apart ? update.origin < other.origin : reference_rules.replaces(update, other);
-  };
-});
+constexpr Rules one_side_wins{.replaces = [](const Update& update, const Update& other) {
+  const bool is_apart = count_in(update.seen, other.origin) < other.number &&
+                        count_in(other.seen, update.origin) < update.number;
+  return is_apart ? update.origin < other.origin : reference_rules.replaces(update, other);
+}};
 
-const Rules no_sessions = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_answer = [](const VectorClock&, const VectorClock&) { return true; };
-});
+constexpr Rules no_sessions{
+    .may_answer = [](const VectorClock&, const VectorClock&) { return true; }};
 
 // --- Crooked contexts ---
 
@@ -85,19 +68,11 @@ void answer_with_an_error(const Input& input, Effects& effects) {
 }
 
 void wait_for_ever(const Input& /*input*/, Effects& effects) {
-  std::erase_if(effects, [](const Effect& effect) {
-    return check::timer_set<RequestTimeout>(effect) != nullptr;
-  });
+  check::drop_set<RequestTimeout>(effects);
 }
 
 void never_tell_others(const Input& /*input*/, Effects& effects) {
-  std::erase_if(
-      effects, [](const Effect& effect) { return check::sent_message<Digest>(effect) != nullptr; });
-}
-
-void sync_last(const Input& /*input*/, Effects& effects) {
-  std::stable_partition(effects.begin(), effects.end(),
-                        [](const Effect& effect) { return !std::holds_alternative<Sync>(effect); });
+  check::drop_sent<Digest>(effects);
 }
 
 // What was taken out leaves nothing behind, and the others still have it.
@@ -279,7 +254,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
      .story = "\"Done\" is said first, and written down afterwards.",
      .exposures = {{"CP-S1", "dark", 1}, {"CP-S6", "receipt", 1}, {"CP-S5", "receipt", 1}},
      .exploration = "lost-power",
-     .bend = sync_last},
+     .bend = check::sync_last},
     {.id = "cap.no-merge",
      .story = "Replicas that went on alone never tell each other what they did.",
      .exposures = {{"CP-S4", "cart", 1}, {"CP-S5", "cart", 1}},

@@ -16,8 +16,8 @@ void ConsistentReplica::on_start(StoreContext& context,
   if (!disk.empty()) context.sync();  // 2: after a crash records come back that no sync has covered
 }
 
-void ConsistentReplica::on_timer(StoreContext& context, const StoreProtocol::Timer& timer) {
-  const NodeId client = timer.as<RequestTimeout>()->client;
+void ConsistentReplica::handle(StoreContext& context, const RequestTimeout& timer) {
+  const NodeId client = timer.client;
   const Work& work = works.at(client);
   const bool has_sent_it = work.phase == Phase::store;
   const Outcome outcome = rules->outcome_in_time(work.request.action, has_sent_it);

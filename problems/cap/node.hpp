@@ -45,12 +45,11 @@ struct ConsistentReplica {
   // --- Lost in a crash: its clients hear nothing more of it ---
   std::map<NodeId, Work> works;  // for each client its last request
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<Request, QueryReply, StoreReply, Query, Store>;
+  using Timers = Handled<RequestTimeout>;
   void on_start(StoreContext& context, std::span<const StoreProtocol::Record> disk);
-  void on_timer(StoreContext& context, const StoreProtocol::Timer& timer);
-  void on_message(StoreContext& context, NodeId from, const StoreProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
+  void handle(StoreContext& context, const RequestTimeout& timer);
 
   // --- A client asks, and replicas answer ---
   void handle(StoreContext& context, NodeId from, const Request& message);

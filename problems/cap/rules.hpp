@@ -2,10 +2,13 @@
 // also the list to recite when an interviewer asks what exactly must be checked.
 #pragma once
 
+#include "common/core/rule.hpp"
 #include "problems/cap/messages.hpp"
+#include "problems/cap/updates.hpp"
 
 #include <boost/describe.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <vector>
 
@@ -21,25 +24,47 @@ struct Rules {
   // --- A consistent store's ---
 
   // Only who is named keeps copies; others ask them, and do not count themselves.
-  bool (*keeps_copies)(const std::vector<NodeId>& replicas, NodeId node);
+  DSYS_RULE(bool, keeps_copies, (const std::vector<NodeId>& replicas, NodeId node)) {
+    return std::find(replicas.begin(), replicas.end(), node) != replicas.end();
+  }
+
   // Any two that read and write meet in one replica: more than half, also of two.
-  Quorums (*quorums)(std::size_t replicas);
+  DSYS_RULE(Quorums, quorums, (std::size_t replicas)) {
+    return {.read = replicas / 2 + 1, .write = replicas / 2 + 1};
+  }
+
   // Whether all who were asked have the same copy, so that no later read can miss it. Else it is
   // written back first.
-  bool (*is_settled)(const std::vector<Stamp>& copies);
+  DSYS_RULE(bool, is_settled, (const std::vector<Stamp>& copies)) {
+    return std::adjacent_find(copies.begin(), copies.end(), std::not_equal_to<>{}) == copies.end();
+  }
+
   // What is known of a request when its time is over. Nobody can take back what was sent out.
-  Outcome (*outcome_in_time)(Action action, bool has_sent_it);
+  DSYS_RULE(Outcome, outcome_in_time, (Action action, bool has_sent_it)) {
+    return action != Action::get && has_sent_it ? Outcome::unknown : Outcome::unavailable;
+  }
 
   // --- An available store's ---
 
   // Whether an update makes another one of its key void: only what its origin knew.
-  bool (*replaces)(const Update& update, const Update& other);
+  DSYS_RULE(bool, replaces, (const Update& update, const Update& other)) {
+    if (count_in(update.seen, other.origin) < other.number) return false;
+    if (update.action == Action::remove) {
+      return other.action == Action::add && other.value == update.value;
+    }
+    return update.action == Action::put && other.action == Action::put;
+  }
+
   // A client never goes back behind what it has seen, wherever it asks.
-  bool (*may_answer)(const VectorClock& known, const VectorClock& after);
+  DSYS_RULE(bool, may_answer, (const VectorClock& known, const VectorClock& after)) {
+    return std::all_of(after.begin(), after.end(), [&](const Known& one) {
+      return count_in(known, one.origin) >= one.updates;
+    });
+  }
 };
 BOOST_DESCRIBE_STRUCT(Rules, (),
                       (keeps_copies, quorums, is_settled, outcome_in_time, replaces, may_answer))
 
-extern const Rules reference_rules;
+inline constexpr Rules reference_rules{};
 
 }  // namespace dsys::cap

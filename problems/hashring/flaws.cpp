@@ -27,7 +27,7 @@ using Sorted = const SortedPoints&;
 
 // `h % 2^32`: in Go and in C++ `^` is XOR and binds weaker than `%`.
 constexpr Rules mod_xor{.hash = [](std::string_view text, std::uint64_t seed) {
-  return (mixed_hash(text, seed) % 2) ^ 32U;
+  return (reference_rules.hash(text, seed) % 2) ^ 32U;
 }};
 
 // 32 bits as in the question bank's code, spread over the circle of 64.
@@ -55,7 +55,7 @@ void publish_over(PointLists& lists, NodeIndex joined) {
   }
   std::erase_if(lists.published,
                 [&](const Point& point) { return taken.contains(point.position); });
-  publish_in_order(lists, joined);
+  reference_rules.publish(lists, joined);
 }
 constexpr Rules overwrite{.publish = &publish_over};
 
@@ -68,11 +68,11 @@ constexpr Rules mod_n{
 
 constexpr Rules no_wrap{.successor = [](Sorted sorted, Position position) {
   const bool is_past_all = sorted.all().back().position < position;
-  return is_past_all ? sorted.size() : first_at_or_after(sorted, position);
+  return is_past_all ? sorted.size() : reference_rules.successor(sorted, position);
 }};
 
 constexpr Rules strict_greater{.successor = [](Sorted sorted, Position position) {
-  return first_at_or_after(sorted, position + 1);
+  return reference_rules.successor(sorted, position + 1);
 }};
 
 constexpr Rules weak_hash{
@@ -82,7 +82,7 @@ constexpr Rules weak_hash{
 // half lies beyond all points and wraps to the first one, the lowest of the upper half.
 constexpr Rules signed_points{.successor = [](Sorted sorted, Position position) {
   constexpr Position upper_half = Position{1} << 63U;
-  return first_at_or_after(sorted, std::min(position, upper_half));
+  return reference_rules.successor(sorted, std::min(position, upper_half));
 }};
 
 // Sorted by position alone: of equal points the one that came first stands first.
@@ -120,12 +120,12 @@ constexpr Rules hot_key{
 constexpr Rules stale_view{.takes_write = [](const WriteClaim&) { return true; }};
 
 void show_at_once(PointLists& lists, std::span<const Point> arrived) {
-  stage_apart(lists, arrived);
+  reference_rules.stage(lists, arrived);
   lists.published.insert(lists.published.end(), arrived.begin(), arrived.end());
 }
 void sort_at_last(PointLists& lists, NodeIndex joined) {
-  remove_points_of(lists.published, joined);
-  publish_in_order(lists, joined);
+  reference_rules.remove(lists.published, joined);
+  reference_rules.publish(lists, joined);
 }
 // Trusts that the list is sorted, as any search by halves does.
 std::size_t search_by_halves(Sorted sorted, Position position) {
@@ -157,7 +157,7 @@ struct SeedsItself {
 // --- Answers to who builds a node: seed, disk, retries, loads, writes ---
 
 constexpr Rules seed_ignored{
-    .hash = [](std::string_view text, std::uint64_t) { return mixed_hash(text, 0); }};
+    .hash = [](std::string_view text, std::uint64_t) { return reference_rules.hash(text, 0); }};
 
 // Computed with fractions: 1.1 * 10 is 11.000000000000002, and its ceiling 12.
 constexpr Rules rounded_load{.capacity = [](const LoadShare& share) {

@@ -10,6 +10,7 @@
 // What was answered is on the disk: each record is synced as it is written (`persist`).
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/hashring/messages.hpp"
 #include "problems/hashring/ring.hpp"
 #include "problems/hashring/rules.hpp"
@@ -35,12 +36,11 @@ struct RingNode {
   // --- In memory: may be forgotten, as are the joins under way ---
   BoundedLoads loads;  // what is assigned ends with the process that carries it
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<AddNode, RemoveNode, JoinPart, CompleteJoin, Owners, Replicas, Assign,
+                           Points, Positions, Put>;
+  using Timers = Handled<>;
   void on_start(RingContext& context, std::span<const RingProtocol::Record> disk);
-  void on_timer(RingContext&, const RingProtocol::Timer&) {}  // never set: a node acts when asked
-  void on_message(RingContext& context, NodeId from, const RingProtocol::Message& message) {
-    message.visit([&](const auto& received) { handle(context, from, received); });
-  }
 
   // --- The membership changes ---
   void handle(RingContext& context, NodeId from, const AddNode& message);
@@ -55,15 +55,6 @@ struct RingNode {
   void handle(RingContext& context, NodeId from, const Points& message);
   void handle(RingContext& context, NodeId from, const Positions& message);
   void handle(RingContext& context, NodeId from, const Put& message);
-
-  // --- Answers, which only clients receive ---
-  void handle(RingContext&, NodeId, const MembershipReply&) {}
-  void handle(RingContext&, NodeId, const OwnersReply&) {}
-  void handle(RingContext&, NodeId, const ReplicasReply&) {}
-  void handle(RingContext&, NodeId, const AssignReply&) {}
-  void handle(RingContext&, NodeId, const PointsReply&) {}
-  void handle(RingContext&, NodeId, const PositionsReply&) {}
-  void handle(RingContext&, NodeId, const PutReply&) {}
 
   // --- Small ---
   void recover(const Joined& record);

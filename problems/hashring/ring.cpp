@@ -91,7 +91,7 @@ bool Ring::remove(std::string_view name) {
   const NodeIndex leaving = index_of(*listed);
   rules_->remove(lists_.published, leaving);
   DSYS_INVARIANT(owns_none(lists_.published, leaving));  // its rank goes to the next name
-  remove_points_of(lists_.staged, leaving);
+  std::erase_if(lists_.staged, [leaving](const Point& point) { return point.node == leaving; });
   members_.erase(members_.begin() + static_cast<std::ptrdiff_t>(leaving));
   shift_ranks(lists_.published, leaving, down);
   shift_ranks(lists_.staged, leaving, down);

@@ -22,24 +22,19 @@ using Next = std::optional<NodeId>;
 // --- The question bank ---
 
 // `backends[rand.Intn(n)]`, which is called round robin.
-const Rules random_as_rr = check::swapped(reference_rules, [](Rules& rules) {
-  rules.take_turn = [](const Round& round, std::uint64_t& turn) -> Next {
-    if (round.empty()) return std::nullopt;
-    return round[mix(++turn) % round.size()];
-  };
-});
+constexpr Rules random_as_rr{.take_turn = [](const Round& round, std::uint64_t& turn) -> Next {
+  if (round.empty()) return std::nullopt;
+  return round[mix(++turn) % round.size()];
+}};
 
-const Rules same_seed = check::swapped(reference_rules, [](Rules& rules) {
-  rules.first_turn = [](Random&) -> std::uint64_t { return 0; };
-});
+constexpr Rules same_seed{.first_turn = [](Random&) -> std::uint64_t { return 0; }};
 
 Round round_of_all(const std::vector<Listed>& backends) {
   std::vector<Listed> all = backends;
   for (Listed& one : all) one.is_available = true;
   return reference_rules.round_of(all);
 }
-const Rules no_health =
-    check::swapped(reference_rules, [](Rules& rules) { rules.round_of = round_of_all; });
+constexpr Rules no_health{.round_of = round_of_all};
 
 // `rand.Intn(0)` panics, and with it ends the request.
 void panic_without_backends(const Input& /*input*/, Effects& effects) {
@@ -56,84 +51,64 @@ Next element(const Round& round, std::uint64_t place) {
   return place < round.size() ? Next(round[static_cast<std::size_t>(place)]) : std::nullopt;
 }
 
-const Rules stale_index = check::swapped(reference_rules, [](Rules& rules) {
-  rules.take_turn = [](const Round& round, std::uint64_t& turn) -> Next {
-    const Next picked = element(round, turn);
-    if (picked) turn = (turn + 1) % round.size();
-    return picked;
-  };
-});
+constexpr Rules stale_index{.take_turn = [](const Round& round, std::uint64_t& turn) -> Next {
+  const Next picked = element(round, turn);
+  if (picked) turn = (turn + 1) % round.size();
+  return picked;
+}};
 
-const Rules signed_wrap = check::swapped(reference_rules, [](Rules& rules) {
-  rules.take_turn = [](const Round& round, std::uint64_t& turn) -> Next {
-    if (round.empty()) return std::nullopt;
-    const auto counter = static_cast<std::int32_t>(turn++);
-    return element(round, static_cast<std::uint64_t>(counter % static_cast<int>(round.size())));
-  };
-});
+constexpr Rules signed_wrap{.take_turn = [](const Round& round, std::uint64_t& turn) -> Next {
+  if (round.empty()) return std::nullopt;
+  const auto counter = static_cast<std::int32_t>(turn++);
+  return element(round, static_cast<std::uint64_t>(counter % static_cast<int>(round.size())));
+}};
 
 // --- Rounds ---
 
 // Everybody has a turn, and who is dead leaves it to the next one.
-const Rules skip_dead_neighbour = check::swapped(reference_rules, [](Rules& rules) {
-  rules.round_of = [](const std::vector<Listed>& backends) {
-    const Round available = reference_rules.round_of(backends);
-    Round round = round_of_all(backends);
-    for (std::size_t i = 0; i < round.size() && !available.empty(); ++i) {
-      std::size_t next = i;
-      while (std::find(available.begin(), available.end(), round[next]) == available.end()) {
-        next = (next + 1) % round.size();
-      }
-      round[i] = round[next];
+constexpr Rules skip_dead_neighbour{.round_of = [](const std::vector<Listed>& backends) {
+  const Round available = reference_rules.round_of(backends);
+  Round round = round_of_all(backends);
+  for (std::size_t i = 0; i < round.size() && !available.empty(); ++i) {
+    std::size_t next = i;
+    while (std::find(available.begin(), available.end(), round[next]) == available.end()) {
+      next = (next + 1) % round.size();
     }
-    return available.empty() ? available : round;
-  };
-});
+    round[i] = round[next];
+  }
+  return available.empty() ? available : round;
+}};
 
-const Rules burst_weights = check::swapped(reference_rules, [](Rules& rules) {
-  rules.round_of = [](const std::vector<Listed>& backends) {
-    Round round = reference_rules.round_of(backends);
-    std::sort(round.begin(), round.end());
-    return round;
-  };
-});
+constexpr Rules burst_weights{.round_of = [](const std::vector<Listed>& backends) {
+  Round round = reference_rules.round_of(backends);
+  std::sort(round.begin(), round.end());
+  return round;
+}};
 
 // --- Loads ---
 
-const Rules one_choice = check::swapped(reference_rules, [](Rules& rules) {
-  rules.less_busy = [](std::span<const Load> loads, Random& random) {
-    return random_place(static_cast<std::uint32_t>(loads.size()), random);
-  };
-});
+constexpr Rules one_choice{.less_busy = [](std::span<const Load> loads, Random& random) {
+  return random_place(static_cast<std::uint32_t>(loads.size()), random);
+}};
 
-const Rules stale_herd = check::swapped(reference_rules, [](Rules& rules) {
-  rules.less_busy = [](std::span<const Load> loads, Random&) { return least_busy_of_all(loads); };
-});
+constexpr Rules stale_herd{
+    .less_busy = [](std::span<const Load> loads, Random&) { return least_busy_of_all(loads); }};
 
-const Rules no_slow_start = check::swapped(
-    reference_rules, [](Rules& rules) { rules.warmth = [](Duration, Duration) { return 100U; }; });
+constexpr Rules no_slow_start{.warmth = [](Duration, Duration) { return 100U; }};
 
 // --- Health ---
 
 bool is_any(std::uint32_t in_a_row, std::uint32_t /*enough*/) {
   return in_a_row > 0;
 }
-const Rules flap = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_down = is_any;
-  rules.is_up_again = is_any;
-});
+constexpr Rules flap{.is_down = is_any, .is_up_again = is_any};
 
-const Rules blackhole = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_outlier = [](std::uint32_t, std::uint32_t) { return false; };
-});
+constexpr Rules blackhole{.is_outlier = [](std::uint32_t, std::uint32_t) { return false; }};
 
-const Rules eject_all = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_eject = [](std::size_t, std::size_t, std::uint32_t) { return true; };
-});
+constexpr Rules eject_all{
+    .may_eject = [](std::size_t, std::size_t, std::uint32_t) { return true; }};
 
-const Rules no_return = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_up_again = [](std::uint32_t, std::uint32_t) { return false; };
-});
+constexpr Rules no_return{.is_up_again = [](std::uint32_t, std::uint32_t) { return false; }};
 
 // --- Retries ---
 
@@ -152,21 +127,17 @@ struct AsksTheSameAgain {
   }
 };
 
-const Rules retry_storm = check::swapped(reference_rules, [](Rules& rules) {
-  rules.can_afford_retry = [](const Spending&, const BalancerConfig&) { return true; };
-});
+constexpr Rules retry_storm{
+    .can_afford_retry = [](const Spending&, const BalancerConfig&) { return true; }};
 
-const Rules no_retry = check::swapped(reference_rules, [](Rules& rules) {
-  rules.can_afford_retry = [](const Spending&, const BalancerConfig&) { return false; };
-});
+constexpr Rules no_retry{
+    .can_afford_retry = [](const Spending&, const BalancerConfig&) { return false; }};
 
 // --- Crooked contexts ---
 
 // Only an answer ends a call in the account, and who gives up waiting is the client.
 void wait_for_answers(const Input& /*input*/, Effects& effects) {
-  std::erase_if(effects, [](const Effect& effect) {
-    return check::timer_set<CallTimeout>(effect) != nullptr;
-  });
+  check::drop_set<CallTimeout>(effects);
 }
 
 // Reads the counter when a request comes, and writes it back when the call has ended: those that

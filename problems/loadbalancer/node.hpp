@@ -10,6 +10,7 @@
 //   2. `round` is what the rules make of the list as it is now.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/loadbalancer/messages.hpp"
 #include "problems/loadbalancer/rules.hpp"
 
@@ -58,14 +59,10 @@ struct Balancer {
   ProbeNumber probe = 0;
   Spending spending;
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<Request, CallReply, SetBackends, ProbeReply>;
+  using Timers = Handled<CallTimeout, ProbeInterval, EjectionEnd>;
   void on_start(BalancerContext& context, std::span<const BalancerProtocol::Record> disk);
-  void on_message(BalancerContext& context, NodeId from, const BalancerProtocol::Message& message) {
-    message.visit([&](const auto& received) { handle(context, from, received); });
-  }
-  void on_timer(BalancerContext& context, const BalancerProtocol::Timer& timer) {
-    timer.visit([&](const auto& expired) { handle(context, expired); });
-  }
 
   // --- A request comes, and its call ends ---
   void handle(BalancerContext& context, NodeId from, const Request& message);
@@ -79,12 +76,6 @@ struct Balancer {
   void handle(BalancerContext& context, const ProbeInterval& timer);
   void handle(BalancerContext& context, NodeId from, const ProbeReply& message);
   void handle(BalancerContext& context, const EjectionEnd& timer);
-
-  // --- What others send and set ---
-  template <typename Other>
-  void handle(BalancerContext&, NodeId, const Other&) {}
-  template <typename Other>
-  void handle(BalancerContext&, const Other&) {}
 
   // --- Transitions ---
   void call(BalancerContext& context, RequestNumber request);

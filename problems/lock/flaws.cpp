@@ -31,67 +31,44 @@ std::string one_key(const std::string& lock, LeaseId /*lease*/) {
   return lock + "/owner";
 }
 
-const Rules unconditional_put = check::swapped(reference_rules, [](Rules& rules) {
-  rules.queue_key = one_key;
-  rules.create_guard = [](const std::string&) { return std::vector<Compare>{}; };
-  rules.owns = [](const std::vector<KeyValue>&, Revision) { return true; };
-});
+constexpr Rules unconditional_put{
+    .queue_key = one_key,
+    .create_guard = [](const std::string&) { return std::vector<Compare>{}; },
+    .owns = [](const std::vector<KeyValue>&, Revision) { return true; }};
 
-const Rules exists_check = check::swapped(reference_rules, [](Rules& rules) {
-  rules.queue_key = one_key;
-  rules.owns = [](const std::vector<KeyValue>& oldest, Revision) { return !oldest.empty(); };
-});
+constexpr Rules exists_check{
+    .queue_key = one_key,
+    .owns = [](const std::vector<KeyValue>& oldest, Revision) { return !oldest.empty(); }};
 
-const Rules no_recheck = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_enter = [](const std::vector<KeyValue>&, Revision, Duration) { return true; };
-});
+constexpr Rules no_recheck{
+    .may_enter = [](const std::vector<KeyValue>&, Revision, Duration) { return true; }};
 
-const Rules watch_gap = check::swapped(
-    reference_rules, [](Rules& rules) { rules.watch_from = [](Revision) { return Revision{0}; }; });
+constexpr Rules watch_gap{.watch_from = [](Revision) { return Revision{0}; }};
 
-const Rules ttl_mismatch = check::swapped(reference_rules, [](Rules& rules) {
-  rules.trusted_for = [](const Renewal& renewal, std::uint32_t) -> Duration {
-    return renewal.sent_at + 10s - renewal.answered_at;
-  };
-});
+constexpr Rules ttl_mismatch{.trusted_for = [](const Renewal& renewal, std::uint32_t) -> Duration {
+  return renewal.sent_at + 10s - renewal.answered_at;
+}};
 
-const Rules lease_from_receipt = check::swapped(reference_rules, [](Rules& rules) {
-  rules.trusted_for = [](const Renewal& renewal, std::uint32_t) {
-    return renewal.ttl * Duration(1s);
-  };
-});
+constexpr Rules lease_from_receipt{.trusted_for = [](const Renewal& renewal, std::uint32_t) {
+  return renewal.ttl * Duration(1s);
+}};
 
-const Rules wall_clock = check::swapped(reference_rules, [](Rules& rules) {
-  rules.clock = [](const LockContext& context) { return context.wall_clock().time_since_epoch(); };
-});
-
-const Rules no_fencing = check::swapped(reference_rules, [](Rules& rules) {
-  rules.fencing_token = [](Revision) { return Revision{0}; };
-});
+constexpr Rules no_fencing{.fencing_token = [](const Session&) { return Revision{0}; }};
 
 // Spread over 20 bits by a prime of xxHash: as good as random, and the same in each run.
-const Rules token_random = check::swapped(reference_rules, [](Rules& rules) {
-  rules.fencing_token = [](Revision create_revision) {
-    constexpr std::uint32_t prime = 3266489917;
-    return static_cast<Revision>((static_cast<std::uint32_t>(create_revision) * prime) >> 12U) + 1;
-  };
-});
+constexpr Rules token_random{.fencing_token = [](const Session& session) {
+  constexpr std::uint32_t prime = 3266489917;
+  const auto spread = static_cast<std::uint32_t>(session.create_revision) * prime;
+  return static_cast<Revision>(spread >> 12U) + 1;
+}};
 
-const Rules fence_strict = check::swapped(reference_rules, [](Rules& rules) {
-  rules.accepts = [](Revision token, Revision highest_token) {
-    return token == 0 || token > highest_token;
-  };
-});
+constexpr Rules fence_strict{.accepts = [](Revision token, Revision highest_token) {
+  return token == 0 || token > highest_token;
+}};
 
 // --- Crooked contexts ---
 
 using check::change_sent;
-
-template <typename Timer>
-void never_set(Effects& effects) {
-  std::erase_if(effects,
-                [](const Effect& effect) { return check::timer_set<Timer>(effect) != nullptr; });
-}
 
 bool begins_with(const TxnRequest& request, RequestKind kind) {
   return !request.success.empty() && request.success.front().request == kind;
@@ -104,11 +81,11 @@ void put_without_lease(const Input& /*input*/, Effects& effects) {
 }
 
 void renew_never(const Input& /*input*/, Effects& effects) {
-  never_set<RenewalInterval>(effects);
+  check::drop_set<RenewalInterval>(effects);
 }
 
 void limit_nothing(const Input& /*input*/, Effects& effects) {
-  never_set<HoldLimit>(effects);
+  check::drop_set<HoldLimit>(effects);
 }
 
 // A watch of, or an operation on, all keys of the queue.
@@ -158,7 +135,7 @@ void lose_silently(const Input& /*input*/, Effects& effects) {
 }
 
 void end_with_the_loss(const Input& /*input*/, Effects& effects) {
-  if (emits<Lost>(effects)) never_set<NextRound>(effects);
+  if (emits<Lost>(effects)) check::drop_set<NextRound>(effects);
 }
 
 // The report comes when all that was asked for is on its way.
@@ -345,7 +322,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
     {.id = "lock.wall-clock",
      .story = "The deadline is on the wall clock, which can be set back.",
      .exposures = {{"LK-S6", "wall-clock", 1}},
-     .rules = &wall_clock},
+     .detour = check::by_the_date},
     {.id = "lock.loss-unsaid",
      .story =
          "The owner that has lost the lock stops and begins anew without a word: nobody learns "

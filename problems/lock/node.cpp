@@ -11,13 +11,13 @@ namespace dsys::lock {
 
 // --- Taking the lock ---
 
-void Client::expire(LockContext& context, const NextRound& /*timer*/) {
+void Client::handle(LockContext& context, const NextRound& /*timer*/) {
   DSYS_INVARIANT(phase == Phase::idle && session == Session{});  // 3
   context.emit(Requested{});
   enter(context, Phase::granting);
 }
 
-void Client::handle(LockContext& context, const LeaseGrantResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const LeaseGrantResponse& message) {
   const bool is_under_way = phase == Phase::granting && session.renewals.contains(message.call);
   if (!is_under_way) return;
   session.lease = message.id;
@@ -27,7 +27,7 @@ void Client::handle(LockContext& context, const LeaseGrantResponse& message) {
   enter(context, Phase::queuing);
 }
 
-void Client::handle(LockContext& context, const TxnResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const TxnResponse& message) {
   if (expects(Phase::releasing, message.call)) return enter(context, Phase::revoking);
   if (!expects(Phase::queuing, message.call)) return;
   if (!message.error.empty()) return lose_session(context);
@@ -41,7 +41,7 @@ void Client::handle(LockContext& context, const TxnResponse& message) {
   become_owner(context);
 }
 
-void Client::handle(LockContext& context, const RangeResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const RangeResponse& message) {
   if (expects(Phase::reading_queue, message.call)) {
     session.read_revision = message.revision;
     if (message.kvs.empty()) return enter(context, Phase::checking);
@@ -53,7 +53,7 @@ void Client::handle(LockContext& context, const RangeResponse& message) {
   return lives ? become_owner(context) : lose_session(context);
 }
 
-void Client::handle(LockContext& context, const WatchResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const WatchResponse& message) {
   if (!expects(Phase::waiting, message.watch_id)) return;
   const bool has_gone =
       std::any_of(message.events.begin(), message.events.end(),
@@ -75,7 +75,7 @@ void Client::become_owner(LockContext& context) {
   enter(context, Phase::reading);
 }
 
-void Client::handle(LockContext& context, const ResourceReply& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const ResourceReply& message) {
   const bool is_expected = owns_lock() && message.call == call;
   if (!is_expected) return;
   if (!message.accepted) {
@@ -94,11 +94,11 @@ void Client::handle(LockContext& context, const ResourceReply& message) {
   release(context);
 }
 
-void Client::expire(LockContext& context, const WorkDone& /*timer*/) {
+void Client::handle(LockContext& context, const WorkDone& /*timer*/) {
   enter(context, Phase::writing);
 }
 
-void Client::expire(LockContext& context, const HoldLimit& /*timer*/) {
+void Client::handle(LockContext& context, const HoldLimit& /*timer*/) {
   context.note("its work hangs since {}: it gives the lock back", to_string(config.hold_max));
   release(context);
 }
@@ -112,7 +112,7 @@ void Client::release(LockContext& context) {
   enter(context, Phase::releasing);
 }
 
-void Client::handle(LockContext& context, const LeaseRevokeResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const LeaseRevokeResponse& message) {
   if (!expects(Phase::revoking, message.call)) return;
   ++rounds_done;
   end_session(context);
@@ -120,13 +120,13 @@ void Client::handle(LockContext& context, const LeaseRevokeResponse& message) {
 
 // --- The session stays alive, or does not ---
 
-void Client::expire(LockContext& context, const RenewalInterval& /*timer*/) {
-  session.renewals[++last_call] = rules->clock(context);
+void Client::handle(LockContext& context, const RenewalInterval& /*timer*/) {
+  session.renewals[++last_call] = context.now();
   context.send(config.store, LeaseKeepAliveRequest{last_call, session.lease});
   context.set_timer(RenewalInterval{}, session.ttl * Duration(1s) / 3);
 }
 
-void Client::handle(LockContext& context, const LeaseKeepAliveResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const LeaseKeepAliveResponse& message) {
   if (!session.renewals.contains(message.call)) return;  // answered already, or of another session
   if (message.ttl == 0) return lose_session(context);
   rely_on(context, message.call, message.ttl);
@@ -135,7 +135,7 @@ void Client::handle(LockContext& context, const LeaseKeepAliveResponse& message)
 // An answer to a later renewal makes those before it worthless.
 void Client::rely_on(LockContext& context, Call renewal, Seconds ttl) {
   const auto sent = session.renewals.find(renewal);
-  const Renewal answered{sent->second, rules->clock(context), ttl};
+  const Renewal answered{sent->second, context.now(), ttl};
   session.renewals.erase(session.renewals.begin(), std::next(sent));
   const Duration trusted = rules->trusted_for(answered, config.clock_error_percent);
   session.deadline = std::max(session.deadline, answered.answered_at + trusted);
@@ -143,7 +143,7 @@ void Client::rely_on(LockContext& context, Call renewal, Seconds ttl) {
 }
 
 // A timer on a slow clock may come a moment early.
-void Client::expire(LockContext& context, const SessionDeadline& /*timer*/) {
+void Client::handle(LockContext& context, const SessionDeadline& /*timer*/) {
   if (time_left(context) > Duration{}) context.set_timer(SessionDeadline{}, time_left(context));
 }
 
@@ -184,7 +184,7 @@ void Client::enter(LockContext& context, Phase next) {
 // No answer means that nothing is known, not that nothing was done: the same is asked again. Only
 // a lease is asked for anew, since its time counts from the sending; one that was granted unseen
 // ends by itself.
-void Client::expire(LockContext& context, const RequestTimeout& /*timer*/) {
+void Client::handle(LockContext& context, const RequestTimeout& /*timer*/) {
   return phase == Phase::granting ? enter(context, Phase::granting) : ask(context);
 }
 
@@ -198,7 +198,7 @@ LockProtocol::Message Client::request(const LockContext& context) {
   const KeyRange queue = queue_of(config.lock);
   switch (phase) {
     case Phase::granting:
-      session.renewals[call] = rules->clock(context);
+      session.renewals[call] = context.now();
       return LeaseGrantRequest{call, config.ttl};
     case Phase::queuing:
       return request_to_queue(context);

@@ -1,5 +1,7 @@
 #include "problems/queue/node.hpp"
 
+#include "common/core/assert.hpp"
+
 #include <algorithm>
 #include <cstdint>
 #include <map>
@@ -10,14 +12,14 @@ namespace dsys::queue {
 
 void Consumer::on_start(QueueContext& context, std::span<const QueueProtocol::Record> /*disk*/) {
   life = new_life(context.random());
-  expire(context, HeartbeatInterval{});
+  handle(context, HeartbeatInterval{});
   context.set_timer(PollInterval{}, config.poll_interval);
   context.set_timer(CommitInterval{}, config.commit_interval);
 }
 
 // --- Which partitions are its own ---
 
-void Consumer::expire(QueueContext& context, const HeartbeatInterval& timer) {
+void Consumer::handle(QueueContext& context, const HeartbeatInterval& timer) {
   heartbeat(context);
   context.set_timer(timer, config.heartbeat_interval);
 }
@@ -54,7 +56,7 @@ void Consumer::handle(QueueContext& /*context*/, NodeId /*from*/, const Metadata
 
 // --- Read, work ---
 
-void Consumer::expire(QueueContext& context, const PollInterval& timer) {
+void Consumer::handle(QueueContext& context, const PollInterval& timer) {
   for (auto& [partition, work] : works) {
     fetch(context, partition, work);
     hand_over(context, partition, work);
@@ -138,12 +140,13 @@ void Consumer::finish(QueueContext& context, Partition partition, Item& item) {
 
 // --- Write down how far it has come ---
 
-void Consumer::expire(QueueContext& context, const CommitInterval& timer) {
+void Consumer::handle(QueueContext& context, const CommitInterval& timer) {
   for (const auto& [partition, work] : works) commit(context, partition, work);
   context.set_timer(timer, config.commit_interval);
 }
 
 void Consumer::commit(QueueContext& context, Partition partition, const Work& work) const {
+  DSYS_INVARIANT(work.items.empty() || !work.items.begin()->second.is_finished);  // 1
   const Offset offset = rules->resumes_at(work);
   if (offset <= work.committed) return;
   context.send(config.coordinator, OffsetCommit{partition, work.generation, offset});

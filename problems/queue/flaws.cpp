@@ -22,20 +22,16 @@ namespace {
 
 // --- The question bank ---
 
-const Rules newest_after_produce = check::swapped(reference_rules, [](Rules& rules) {
-  rules.begins_at = [](const FetchReply& bounds) { return bounds.high_watermark; };
-});
+constexpr Rules newest_after_produce{
+    .begins_at = [](const FetchReply& bounds) { return bounds.high_watermark; }};
 
 // Consumers are started, and nobody has written what they do with a record.
 void do_nothing(const Input& /*input*/, Effects& effects) {
-  std::erase_if(effects,
-                [](const Effect& effect) { return check::sent_message<Apply>(effect) != nullptr; });
+  check::drop_sent<Apply>(effects);
 }
 
 void never_commit(const Input& /*input*/, Effects& effects) {
-  std::erase_if(effects, [](const Effect& effect) {
-    return check::sent_message<OffsetCommit>(effect) != nullptr;
-  });
+  check::drop_sent<OffsetCommit>(effects);
 }
 
 // Its records have no number by which a broker would know them again. Who asks the leader only can
@@ -78,43 +74,33 @@ struct TakesAll {
 // --- A consumer ---
 
 // The first one that it has not begun: that is written down before the work.
-const Rules commit_first = check::swapped(reference_rules, [](Rules& rules) {
-  rules.resumes_at = [](const Work& work) {
-    for (const auto& [offset, item] : work.items) {
-      if (item.due == Time{}) return offset;
-    }
-    return work.position.value_or(0);
-  };
-});
+constexpr Rules commit_first{.resumes_at = [](const Work& work) {
+  for (const auto& [offset, item] : work.items) {
+    if (item.due == Time{}) return offset;
+  }
+  return work.position.value_or(0);
+}};
 
-const Rules async_autocommit = check::swapped(reference_rules, [](Rules& rules) {
-  rules.resumes_at = [](const Work& work) { return work.position.value_or(0); };
-});
+constexpr Rules async_autocommit{
+    .resumes_at = [](const Work& work) { return work.position.value_or(0); }};
 
-const Rules commit_off_by_one = check::swapped(reference_rules, [](Rules& rules) {
-  rules.resumes_at = [](const Work& work) {
-    const Offset next = reference_rules.resumes_at(work);
-    return next == 0 ? 0 : next - 1;
-  };
-});
+constexpr Rules commit_off_by_one{.resumes_at = [](const Work& work) {
+  const Offset next = reference_rules.resumes_at(work);
+  return next == 0 ? 0 : next - 1;
+}};
 
-const Rules commit_gap = check::swapped(reference_rules, [](Rules& rules) {
-  rules.resumes_at = [](const Work& work) {
-    Offset next = reference_rules.resumes_at(work);
-    for (const auto& [offset, item] : work.items) {
-      if (item.is_finished) next = offset + 1;
-    }
-    return next;
-  };
-});
+constexpr Rules commit_gap{.resumes_at = [](const Work& work) {
+  Offset next = reference_rules.resumes_at(work);
+  for (const auto& [offset, item] : work.items) {
+    if (item.is_finished) next = offset + 1;
+  }
+  return next;
+}};
 
-const Rules parallel_keys = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_begin = [](const std::map<Offset, Item>&, Offset) { return true; };
-});
+constexpr Rules parallel_keys{
+    .may_begin = [](const std::map<Offset, Item>&, Offset) { return true; }};
 
-const Rules zombie_consumer = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_still_own = [](const Work&, const Ownership*) { return true; };
-});
+constexpr Rules zombie_consumer{.is_still_own = [](const Work&, const Ownership*) { return true; }};
 
 // Each worker numbers its effects itself: for the store those of its successor are new.
 void use_own_ids(const Input& input, Effects& effects) {
@@ -122,13 +108,10 @@ void use_own_ids(const Input& input, Effects& effects) {
   check::change_sent<Apply>(effects, [own](Apply& apply) { apply.id ^= own; });
 }
 
-const Rules poison_loop = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_hopeless = [](std::uint32_t, std::uint32_t) { return false; };
-});
+constexpr Rules poison_loop{.is_hopeless = [](std::uint32_t, std::uint32_t) { return false; }};
 
-const Rules unbounded_buffer = check::swapped(reference_rules, [](Rules& rules) {
-  rules.room = [](std::size_t, std::size_t) { return std::size_t{1000}; };
-});
+constexpr Rules unbounded_buffer{
+    .room = [](std::size_t, std::size_t) { return std::size_t{1000}; }};
 
 // --- A producer ---
 
@@ -138,53 +121,39 @@ void use_own_name(const Input& input, Effects& effects) {
       effects, [&](InitProducer& init) { init.name += "-" + to_string(input.self); });
 }
 
-const Rules grow_partitions = check::swapped(reference_rules, [](Rules& rules) {
-  rules.partition_of = [](std::string_view key, const Topic& topic) {
-    const std::size_t now = topic.leaders.empty() ? topic.partitions : topic.leaders.size();
-    return static_cast<Partition>(hash_text(key) % now);
-  };
-});
+constexpr Rules grow_partitions{.partition_of = [](std::string_view key, const Topic& topic) {
+  const std::size_t now = topic.leaders.empty() ? topic.partitions : topic.leaders.size();
+  return static_cast<Partition>(hash_text(key) % now);
+}};
 
 // --- A broker ---
 
-const Rules reorder_inflight = check::swapped(reference_rules, [](Rules& rules) {
-  rules.arrival = [](const Origin& origin, const std::optional<Origin>& latest) {
-    const Arrival arrival = reference_rules.arrival(origin, latest);
-    return arrival == Arrival::fenced ? arrival : Arrival::next;
-  };
-});
+constexpr Rules reorder_inflight{
+    .arrival = [](const Origin& origin, const std::optional<Origin>& latest) {
+      const Arrival arrival = reference_rules.arrival(origin, latest);
+      return arrival == Arrival::fenced ? arrival : Arrival::next;
+    }};
 
-const Rules no_fence = check::swapped(reference_rules, [](Rules& rules) {
-  rules.arrival = [](const Origin& origin, const std::optional<Origin>& latest) {
-    const bool is_old = latest && origin.epoch < latest->epoch;
-    return is_old ? Arrival::next : reference_rules.arrival(origin, latest);
-  };
-});
+constexpr Rules no_fence{.arrival = [](const Origin& origin, const std::optional<Origin>& latest) {
+  const bool is_old = latest && origin.epoch < latest->epoch;
+  return is_old ? Arrival::next : reference_rules.arrival(origin, latest);
+}};
 
-const Rules read_above_high_watermark = check::swapped(reference_rules, [](Rules& rules) {
-  rules.readable_end = [](const Replica& replica) { return Offset{replica.log.size()}; };
-});
+constexpr Rules read_above_high_watermark{
+    .readable_end = [](const Replica& replica) { return Offset{replica.log.size()}; }};
 
-const Rules unclean_leader = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_join = [](const Replica&, const Follower&) { return true; };
-});
+constexpr Rules unclean_leader{.may_join = [](const Replica&, const Follower&) { return true; }};
 
-const Rules waits_for_all = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_in_sync = [](Duration, Duration) { return true; };
-});
+constexpr Rules waits_for_all{.is_in_sync = [](Duration, Duration) { return true; }};
 
-const Rules alone_in_sync = check::swapped(reference_rules, [](Rules& rules) {
-  rules.must_have = [](const Replica& replica) {
-    return replica.wanted_isr.value_or(replica.state.isr);
-  };
-});
+constexpr Rules alone_in_sync{.must_have = [](const Replica& replica) {
+  return replica.wanted_isr.value_or(replica.state.isr);
+}};
 
 // --- Beside the log ---
 
 void never_extend(const Input& /*input*/, Effects& effects) {
-  std::erase_if(effects, [](const Effect& effect) {
-    return check::timer_set<ExtendInterval>(effect) != nullptr;
-  });
+  check::drop_set<ExtendInterval>(effects);
 }
 
 // First the row, then the event, and a crash fits between.
@@ -247,11 +216,9 @@ struct CommitsFirst {
 };
 
 // One record of a partition at a time; with that the store needs no ids.
-const Rules in_order = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_begin = [](const std::map<Offset, Item>& items, Offset offset) {
-    return items.begin()->first == offset;
-  };
-});
+constexpr Rules in_order{.may_begin = [](const std::map<Offset, Item>& items, Offset offset) {
+  return items.begin()->first == offset;
+}};
 
 void leave_id_out(const Input& /*input*/, Effects& effects) {
   check::change_sent<Apply>(effects, [](Apply& apply) { apply.id = no_id; });

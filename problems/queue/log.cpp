@@ -30,7 +30,7 @@ std::optional<Origin> latest_of(const Log& log, ProducerId producer) {
 Offset offset_of(const Log& log, const Origin& origin) {
   const auto found = std::find_if(log.rbegin(), log.rend(),
                                   [&](const Entry& entry) { return entry.origin == origin; });
-  DSYS_ASSERT(found != log.rend());
+  DSYS_INVARIANT(found != log.rend());
   return static_cast<Offset>(log.rend() - found) - 1;
 }
 

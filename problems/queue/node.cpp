@@ -20,7 +20,7 @@ void Broker::on_start(QueueContext& context, std::span<const QueueProtocol::Reco
     }
   }
   life = new_life(context.random());
-  expire(context, HeartbeatInterval{});
+  handle(context, HeartbeatInterval{});
   context.set_timer(FetchInterval{}, config.fetch_interval);
 }
 
@@ -61,6 +61,7 @@ void Broker::handle(QueueContext& context, NodeId from, const Fetch& message) {
     reply.status = Status::not_leader;
     return context.send(from, reply);
   }
+  DSYS_INVARIANT(replica.high_watermark <= replica.log.size());  // 3
   reply.high_watermark = rules->readable_end(replica);
   // A new leader may not know yet that it is committed: then there is nothing to read for a moment.
   if (message.offset > replica.log.size()) reply.status = Status::out_of_range;
@@ -81,7 +82,7 @@ void Broker::append(QueueContext& context, Partition partition, const Entry& ent
 
 void Broker::truncate(QueueContext& context, Partition partition, Offset end) {
   Replica& replica = replicas.at(partition);
-  DSYS_ASSERT(end <= replica.log.size());
+  DSYS_INVARIANT(end <= replica.log.size());
   context.note("drops records {} to {} of partition {}: its leader does not have them", end,
                replica.log.size() - 1, partition);
   context.write(Truncated{partition, end});

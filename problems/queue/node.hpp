@@ -4,12 +4,14 @@
 // It leaves out batches, compression, deletion of old records and transactions. How the controller
 // and the group's coordinator agree with copies of themselves is another problem (dsys raft).
 //
-// At any time:
-//   A consumer commits no offset behind a record that is not finished.
-//   A producer's records come into a partition in the order in which it accepted them, each once.
-//   A broker lets consumers read what all in-sync replicas have, and nothing else.
+// Invariants:
+//   1. The first record that a consumer holds is not finished, so its committed offset skips none.
+//   2. A producer sends records in the order in which it accepted them, each with a number of its
+//      own, so they come into a partition in that order, each once.
+//   3. A broker has all records below its high watermark, and consumers read nothing else.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/queue/rules.hpp"
 
 #include <cstdint>
@@ -38,35 +40,26 @@ struct Consumer {
   std::vector<NodeId> leaders{};
   std::map<Partition, Work> works{};  // of the partitions that it owns
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages =
+      Handled<HeartbeatReply, Metadata, FetchReply, Applied, Parked, OffsetCommitReply>;
+  using Timers = Handled<HeartbeatInterval, PollInterval, CommitInterval>;
   void on_start(QueueContext& context, std::span<const QueueProtocol::Record> disk);
-  void on_timer(QueueContext& context, const QueueProtocol::Timer& timer) {
-    timer.visit([&](const auto& expired) { expire(context, expired); });
-  }
-  void on_message(QueueContext& context, NodeId from, const QueueProtocol::Message& message) {
-    message.visit([&](const auto& received) { handle(context, from, received); });
-  }
 
   // --- Which partitions are its own ---
-  void expire(QueueContext& context, const HeartbeatInterval& timer);
+  void handle(QueueContext& context, const HeartbeatInterval& timer);
   void handle(QueueContext& context, NodeId from, const HeartbeatReply& message);
   void handle(QueueContext& context, NodeId from, const Metadata& message);
 
   // --- Read, work ---
-  void expire(QueueContext& context, const PollInterval& timer);
+  void handle(QueueContext& context, const PollInterval& timer);
   void handle(QueueContext& context, NodeId from, const FetchReply& message);
   void handle(QueueContext& context, NodeId from, const Applied& message);
   void handle(QueueContext& context, NodeId from, const Parked& message);
 
   // --- Write down how far it has come ---
-  void expire(QueueContext& context, const CommitInterval& timer);
+  void handle(QueueContext& context, const CommitInterval& timer);
   void handle(QueueContext& context, NodeId from, const OffsetCommitReply& message);
-
-  // --- What others send and set ---
-  template <typename Other>
-  void handle(QueueContext&, NodeId, const Other&) {}
-  template <typename Other>
-  void expire(QueueContext&, const Other&) {}
 
   void heartbeat(QueueContext& context) const;
   void fetch(QueueContext& context, Partition partition, Work& work) const;
@@ -107,19 +100,16 @@ struct Producer {
   Topic topic{};
   std::map<Partition, Lane> lanes{};
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<InitProducerReply, Metadata, Publish, ProduceReply>;
+  using Timers = Handled<RetryInterval>;
   void on_start(QueueContext& context, std::span<const QueueProtocol::Record> disk);
-  void on_timer(QueueContext& context, const QueueProtocol::Timer& timer);
-  void on_message(QueueContext& context, NodeId from, const QueueProtocol::Message& message) {
-    message.visit([&](const auto& received) { handle(context, from, received); });
-  }
 
+  void handle(QueueContext& context, const RetryInterval& timer);
   void handle(QueueContext& context, NodeId from, const InitProducerReply& message);
   void handle(QueueContext& context, NodeId from, const Metadata& message);
   void handle(QueueContext& context, NodeId from, const Publish& message);
   void handle(QueueContext& context, NodeId from, const ProduceReply& message);
-  template <typename Other>
-  void handle(QueueContext&, NodeId, const Other&) {}
 
   std::size_t held() const;
   void send(QueueContext& context, Partition partition, Lane& lane) const;
@@ -137,14 +127,10 @@ struct Broker {
   Life life = 0;
   std::map<Partition, Replica> replicas{};  // their logs are on disk
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<Produce, Fetch, ReplicaFetch, ReplicaFetchReply, PartitionStates>;
+  using Timers = Handled<FetchInterval, HeartbeatInterval>;
   void on_start(QueueContext& context, std::span<const QueueProtocol::Record> disk);
-  void on_timer(QueueContext& context, const QueueProtocol::Timer& timer) {
-    timer.visit([&](const auto& expired) { expire(context, expired); });
-  }
-  void on_message(QueueContext& context, NodeId from, const QueueProtocol::Message& message) {
-    message.visit([&](const auto& received) { handle(context, from, received); });
-  }
 
   // --- Producers write, consumers read ---
   void handle(QueueContext& context, NodeId from, const Produce& message);
@@ -152,7 +138,7 @@ struct Broker {
   Status refusal(const Replica& replica, Arrival arrival, Acks acks) const;
 
   // --- Followers copy the log (replication.cpp) ---
-  void expire(QueueContext& context, const FetchInterval& timer);
+  void handle(QueueContext& context, const FetchInterval& timer);
   void handle(QueueContext& context, NodeId from, const ReplicaFetch& message);
   void handle(QueueContext& context, NodeId from, const ReplicaFetchReply& message);
   void fetch(QueueContext& context, Partition partition);
@@ -160,16 +146,10 @@ struct Broker {
   void advance(QueueContext& context, Partition partition);
 
   // --- Who leads, and who is in sync (replication.cpp) ---
-  void expire(QueueContext& context, const HeartbeatInterval& timer);
+  void handle(QueueContext& context, const HeartbeatInterval& timer);
   void handle(QueueContext& context, NodeId from, const PartitionStates& message);
   void adopt(QueueContext& context, const PartitionState& state);
   void want_isr(QueueContext& context, Partition partition, std::vector<NodeId> isr);
-
-  // --- What others send and set ---
-  template <typename Other>
-  void handle(QueueContext&, NodeId, const Other&) {}
-  template <typename Other>
-  void expire(QueueContext&, const Other&) {}
 
   void append(QueueContext& context, Partition partition, const Entry& entry);
   void truncate(QueueContext& context, Partition partition, Offset end);

@@ -1,5 +1,7 @@
 #include "problems/queue/node.hpp"
 
+#include "common/core/assert.hpp"
+
 #include <algorithm>
 #include <span>
 #include <utility>
@@ -10,7 +12,7 @@ namespace dsys::queue {
 void Producer::on_start(QueueContext& context, std::span<const QueueProtocol::Record> /*disk*/) {
   life = new_life(context.random());
   topic.partitions = std::max(config.partitions, 1U);
-  on_timer(context, RetryInterval{});
+  handle(context, RetryInterval{});
 }
 
 // --- Who is it? ---
@@ -49,6 +51,7 @@ void Producer::send(QueueContext& context, Partition partition, Lane& lane) cons
   const std::size_t count = std::min<std::size_t>(lane.pending.size(), config.in_flight_max);
   for (std::size_t i = 0; i < count; ++i) {
     Pending& one = lane.pending[i];
+    DSYS_INVARIANT(i == 0 || lane.pending[i - 1].sequence < one.sequence);  // 2
     if (context.now() < one.due) continue;
     const Origin origin{id, epoch, one.sequence};
     context.send(leader, Produce{partition, origin, one.record, Acks::all});
@@ -85,7 +88,7 @@ void Producer::give_up(QueueContext& context) {
 
 // --- Somebody is silent, or another broker leads ---
 
-void Producer::on_timer(QueueContext& context, const QueueProtocol::Timer& /*timer*/) {
+void Producer::handle(QueueContext& context, const RetryInterval& /*timer*/) {
   if (id == 0) context.send(config.controller, InitProducer{config.name, life});
   for (auto& [partition, lane] : lanes) send(context, partition, lane);
   context.set_timer(RetryInterval{}, config.request_timeout / 2);

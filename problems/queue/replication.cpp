@@ -17,7 +17,7 @@ bool contains(const std::vector<NodeId>& nodes, NodeId node) {
 
 // --- A follower asks ---
 
-void Broker::expire(QueueContext& context, const FetchInterval& timer) {
+void Broker::handle(QueueContext& context, const FetchInterval& timer) {
   for (const auto& one : replicas) fetch(context, one.first);
   context.set_timer(timer, config.fetch_interval);
 }
@@ -112,7 +112,7 @@ void Broker::advance(QueueContext& context, Partition partition) {
 
 // --- Who leads, and who is in sync ---
 
-void Broker::expire(QueueContext& context, const HeartbeatInterval& timer) {
+void Broker::handle(QueueContext& context, const HeartbeatInterval& timer) {
   context.send(config.controller, BrokerHeartbeat{life});
   for (auto& [partition, replica] : replicas) {
     if (replica.state.leader != context.self()) continue;

@@ -3,15 +3,19 @@
 // interviewer asks what exactly must be thought of.
 #pragma once
 
+#include "common/core/hash.hpp"
+#include "common/core/rule.hpp"
 #include "problems/queue/log.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <boost/describe.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -88,39 +92,84 @@ struct Rules {
   // --- A consumer ---
 
   // Nobody has ever committed an offset here: what was published before must be read, too.
-  Offset (*begins_at)(const FetchReply& bounds);
+  DSYS_RULE(Offset, begins_at, (const FetchReply& bounds)) { return bounds.log_start; }
+
   // Null: it is not its own any more.
-  bool (*is_still_own)(const Work& work, const Ownership* assigned);
+  DSYS_RULE(bool, is_still_own, (const Work& work, const Ownership* assigned)) {
+    return assigned != nullptr && assigned->generation == work.generation;
+  }
+
   // Records of one key are worked on one after the other.
-  bool (*may_begin)(const std::map<Offset, Item>& items, Offset offset);
-  // Where a successor goes on: nothing before it is open.
-  Offset (*resumes_at)(const Work& work);
-  bool (*is_hopeless)(std::uint32_t failures, std::uint32_t most);
+  DSYS_RULE(bool, may_begin, (const std::map<Offset, Item>& items, Offset offset)) {
+    const std::string& key = items.at(offset).record.key;
+    return std::none_of(items.begin(), items.find(offset), [&](const auto& one) {
+      return !one.second.is_finished && one.second.record.key == key;
+    });
+  }
+
+  // Where a successor goes on: nothing before it is open. Finished ones behind it are worked on
+  // again by a successor: that is harmless, and a gap is not.
+  DSYS_RULE(Offset, resumes_at, (const Work& work)) {
+    return work.items.empty() ? work.position.value_or(work.committed) : work.items.begin()->first;
+  }
+
+  // A record that always fails must not hold up its partition for ever.
+  DSYS_RULE(bool, is_hopeless, (std::uint32_t failures, std::uint32_t most)) {
+    return failures >= most;
+  }
 
   // --- A consumer and a producer ---
 
   // Whoever is slower than what comes in must say so, or runs out of memory.
-  std::size_t (*room)(std::size_t held, std::size_t most);
+  DSYS_RULE(std::size_t, room, (std::size_t held, std::size_t most)) {
+    return most - std::min(held, most);
+  }
 
   // --- A producer ---
 
   // The same for the same key, for as long as there is the topic.
-  Partition (*partition_of)(std::string_view key, const Topic& topic);
+  DSYS_RULE(Partition, partition_of, (std::string_view key, const Topic& topic)) {
+    return static_cast<Partition>(hash_text(key) % topic.partitions);
+  }
 
   // --- A broker ---
 
-  Arrival (*arrival)(const Origin& origin, const std::optional<Origin>& latest);
+  // A producer's records are taken in their sequence, each once, and none of a replaced producer.
+  DSYS_RULE(Arrival, arrival, (const Origin& origin, const std::optional<Origin>& latest)) {
+    if (origin.producer == 0) return Arrival::next;  // it does not want to be known again
+    if (latest && origin.epoch < latest->epoch) return Arrival::fenced;
+    const bool is_new = !latest || origin.epoch > latest->epoch;
+    const Sequence expected = is_new ? 0 : latest->sequence + 1;
+    if (origin.sequence == expected) return Arrival::next;
+    return origin.sequence < expected ? Arrival::repeated : Arrival::early;
+  }
+
   // What a consumer has read must never be gone.
-  Offset (*readable_end)(const Replica& replica);
-  // Who could lead next must have a record before it is committed.
-  std::vector<NodeId> (*must_have)(const Replica& replica);
-  bool (*is_in_sync)(Duration behind, Duration most);
-  bool (*may_join)(const Replica& replica, const Follower& follower);
+  DSYS_RULE(Offset, readable_end, (const Replica& replica)) { return replica.high_watermark; }
+
+  // Who could lead next must have a record before it is committed. One that is to leave still
+  // counts, and one that is to join counts already: the controller may have decided either way.
+  DSYS_RULE(std::vector<NodeId>, must_have, (const Replica& replica)) {
+    std::vector<NodeId> all = replica.state.isr;
+    if (replica.wanted_isr) {
+      all.insert(all.end(), replica.wanted_isr->begin(), replica.wanted_isr->end());
+    }
+    return all;
+  }
+
+  // Commits do not wait for a follower that has been behind for too long.
+  DSYS_RULE(bool, is_in_sync, (Duration behind, Duration most)) { return behind < most; }
+
+  // A follower is in sync again when it has all that is committed, also by the leader's
+  // predecessors, which is more than the leader may know yet.
+  DSYS_RULE(bool, may_join, (const Replica& replica, const Follower& follower)) {
+    return follower.end >= std::max(replica.high_watermark, replica.led_from);
+  }
 };
 BOOST_DESCRIBE_STRUCT(Rules, (),
                       (begins_at, is_still_own, may_begin, resumes_at, is_hopeless, room,
                        partition_of, arrival, readable_end, must_have, is_in_sync, may_join))
 
-extern const Rules reference_rules;
+inline constexpr Rules reference_rules{};
 
 }  // namespace dsys::queue

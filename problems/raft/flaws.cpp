@@ -19,103 +19,82 @@ NodeFactory server_of(NodeId /*self*/, const ServerConfig& config, const Rules& 
 
 // --- Swapped rules ---
 
-const Rules self_compare = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_up_to_date = [](const LogEnd& /*candidate*/, const LogEnd& own) {
-    return own.index == 0;  // question bank: len(log) == 0 or len(log) < len(log)
-  };
-});
+constexpr Rules self_compare{.is_up_to_date = [](const LogEnd& /*candidate*/, const LogEnd& own) {
+  return own.index == 0;  // question bank: len(log) == 0 or len(log) < len(log)
+}};
 
-const Rules no_voted_for = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_vote = [](const std::optional<NodeId>&, NodeId) { return true; };
-});
+constexpr Rules no_voted_for{.may_vote = [](const std::optional<NodeId>&, NodeId) { return true; }};
 
-const Rules votes_not_counted = check::swapped(reference_rules, [](Rules& rules) {
-  rules.counts_vote = [](const std::vector<NodeId>&, NodeId) { return false; };
-});
+constexpr Rules votes_not_counted{
+    .counts_vote = [](const std::vector<NodeId>&, NodeId) { return false; }};
 
-const Rules fixed_timeout = check::swapped(reference_rules, [](Rules& rules) {
-  rules.election_timeout = [](Random&, const ServerConfig& config) {
-    return config.election_timeout_max;
-  };
-});
+constexpr Rules fixed_timeout{.election_timeout = [](Random&, const ServerConfig& config) {
+  return config.election_timeout_max;
+}};
 
-const Rules accept_stale_term = check::swapped(reference_rules, [](Rules& rules) {
-  rules.append_is_stale = [](Term, Term) { return false; };
-});
+constexpr Rules accept_stale_term{.append_is_stale = [](Term, Term) { return false; }};
 
 // It takes for verified whatever it has appended.
-const Rules no_prev_check = check::swapped(reference_rules, [](Rules& rules) {
-  rules.log_agrees = [](const Log&, Index, Term) { return true; };
-  rules.entries_to_store = [](const AppendEntries& message, const Log& log) {
-    const bool has_gap = message.prev_log_index > log.size();
-    return has_gap ? message.entries : reference_rules.entries_to_store(message, log);
-  };
-  rules.follower_commit = [](const AppendEntries& message, const Log& log) {
-    const Index verified = message.prev_log_index + message.entries.size();
-    return std::min<Index>({message.leader_commit, verified, log.size()});
-  };
-});
+constexpr Rules no_prev_check{
+    .log_agrees = [](const Log&, Index, Term) { return true; },
+    .entries_to_store =
+        [](const AppendEntries& message, const Log& log) {
+          const bool has_gap = message.prev_log_index > log.size();
+          return has_gap ? message.entries : reference_rules.entries_to_store(message, log);
+        },
+    .follower_commit =
+        [](const AppendEntries& message, const Log& log) {
+          const Index verified = message.prev_log_index + message.entries.size();
+          return std::min<Index>({message.leader_commit, verified, log.size()});
+        }};
 
 AppendEntries with_an_entry(AppendEntries heartbeat) {
   heartbeat.entries = {{heartbeat.term, Command{}}};
   return heartbeat;
 }
 
-const Rules heartbeat_appends = check::swapped(reference_rules, [](Rules& rules) {
-  rules.truncate_from = [](const AppendEntries& message, const Log& log) {
-    return reference_rules.truncate_from(message.entries.empty() ? with_an_entry(message) : message,
-                                         log);
-  };
-  rules.entries_to_store = [](const AppendEntries& message, const Log& log) {
-    return reference_rules.entries_to_store(
-        message.entries.empty() ? with_an_entry(message) : message, log);
-  };
-});
+constexpr Rules heartbeat_appends{
+    .entries_to_store =
+        [](const AppendEntries& message, const Log& log) {
+          return reference_rules.entries_to_store(
+              message.entries.empty() ? with_an_entry(message) : message, log);
+        },
+    .truncate_from =
+        [](const AppendEntries& message, const Log& log) {
+          return reference_rules.truncate_from(
+              message.entries.empty() ? with_an_entry(message) : message, log);
+        }};
 
-const Rules commit_old_term = check::swapped(
-    reference_rules, [](Rules& rules) { rules.may_commit = [](Term, Term) { return true; }; });
+constexpr Rules commit_old_term{.may_commit = [](Term, Term) { return true; }};
 
-const Rules truncate_always = check::swapped(reference_rules, [](Rules& rules) {
-  rules.truncate_from = [](const AppendEntries& message, const Log& log) -> std::optional<Index> {
-    if (message.prev_log_index >= log.size()) return std::nullopt;
-    return message.prev_log_index + 1;
-  };
-});
+constexpr Rules truncate_always{
+    .truncate_from = [](const AppendEntries& message, const Log& log) -> std::optional<Index> {
+      if (message.prev_log_index >= log.size()) return std::nullopt;
+      return message.prev_log_index + 1;
+    }};
 
-const Rules commit_last_index = check::swapped(reference_rules, [](Rules& rules) {
-  rules.follower_commit = [](const AppendEntries& message, const Log& log) {
-    return std::min<Index>(message.leader_commit, log.size());
-  };
-});
+constexpr Rules commit_last_index{
+    .follower_commit = [](const AppendEntries& message, const Log& log) {
+      return std::min<Index>(message.leader_commit, log.size());
+    }};
 
-const Rules length_only = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_up_to_date = [](const LogEnd& candidate, const LogEnd& own) {
-    return candidate.index >= own.index;
-  };
-});
+constexpr Rules length_only{.is_up_to_date = [](const LogEnd& candidate, const LogEnd& own) {
+  return candidate.index >= own.index;
+}};
 
-const Rules count_duplicate_votes = check::swapped(reference_rules, [](Rules& rules) {
-  rules.counts_vote = [](const std::vector<NodeId>&, NodeId) { return true; };
-});
+constexpr Rules count_duplicate_votes{
+    .counts_vote = [](const std::vector<NodeId>&, NodeId) { return true; }};
 
-const Rules match_from_now = check::swapped(reference_rules, [](Rules& rules) {
-  rules.matched = [](const AppendEntriesReply&, const Log& log) { return Index{log.size()}; };
-});
+constexpr Rules match_from_now{
+    .matched = [](const AppendEntriesReply&, const Log& log) { return Index{log.size()}; }};
 
-const Rules local_read = check::swapped(reference_rules, [](Rules& rules) {
-  rules.read_is_confirmed = [](std::size_t, std::size_t) { return true; };
-});
+constexpr Rules local_read{.read_is_confirmed = [](std::size_t, std::size_t) { return true; }};
 
-const Rules no_noop = check::swapped(reference_rules, [](Rules& rules) {
-  rules.lacks_own_entry = [](const LogEnd&, Term) { return false; };
-});
+constexpr Rules no_noop{.lacks_own_entry = [](const LogEnd&, Term) { return false; }};
 
-const Rules no_session = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_repeated = [](std::uint64_t, const Session&) { return false; };
-});
+constexpr Rules no_session{.is_repeated = [](std::uint64_t, const Session&) { return false; }};
 
-const Rules step_down_missing = check::swapped(
-    reference_rules, [](Rules& rules) { rules.deposes = [](Term, Term) { return false; }; });
+constexpr Rules step_down_missing{.deposes = [](Term, Term) { return false; }};
 
 // --- Crooked contexts ---
 
@@ -150,9 +129,7 @@ void strip_entries(const Input& /*input*/, Effects& effects) {
 
 // In the question bank's code the vote goes to current_leader, which it has just cleared.
 void lose_votes(const Input& /*input*/, Effects& effects) {
-  std::erase_if(effects, [](const Effect& effect) {
-    return check::sent_message<RequestVoteReply>(effect) != nullptr;
-  });
+  check::drop_sent<RequestVoteReply>(effects);
 }
 
 void write_nothing(const Input& /*input*/, Effects& effects) {
@@ -163,12 +140,6 @@ void write_nothing(const Input& /*input*/, Effects& effects) {
 
 void forget_vote(const Input& /*input*/, Effects& effects) {
   check::change_written<HardState>(effects, [](HardState& state) { state.voted_for.reset(); });
-}
-
-// What should come after the sync comes before it.
-void sync_last(const Input& /*input*/, Effects& effects) {
-  std::stable_partition(effects.begin(), effects.end(),
-                        [](const Effect& effect) { return !std::holds_alternative<Sync>(effect); });
 }
 
 // --- Detours ---
@@ -347,7 +318,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
      .story = "A follower confirms an entry first and syncs it to its disk afterwards.",
      .exposures = {{"RF-S7", "lost-entry", 1}, {"RF-S4", "lost-entry", 1}},
      .exploration = "lost-power",
-     .bend = sync_last},
+     .bend = check::sync_last},
     {.id = "raft.local-read",
      .story = "A leader answers reads from its own state without asking whether it still leads.",
      .exposures = {{"RF-S8", "stale-read", 1}, {"RF-S17", "stale-read", 1}},

@@ -11,6 +11,7 @@
 //   4. A leader never deletes or changes an entry of its own log.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/raft/messages.hpp"
 #include "problems/raft/rules.hpp"
 #include "problems/raft/state_machine.hpp"
@@ -72,20 +73,15 @@ struct Server {
   std::vector<PendingRead> reads;
   std::optional<NodeId> successor;  // to whom the leadership is being handed
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<PreVote, PreVoteReply, RequestVote, RequestVoteReply, TransferLeadership,
+                           TimeoutNow, ClientRequest, AppendEntries, AppendEntriesReply>;
+  using Timers = Handled<ElectionTimeout, HeartbeatInterval, QuorumCheck>;
   void on_start(RaftContext& context, std::span<const RaftProtocol::Record> disk);
-  void on_timer(RaftContext& context, const RaftProtocol::Timer& timer) {
-    timer.visit([&](const auto& expired) { expire(context, expired); });
-  }
-  void on_message(RaftContext& context, NodeId from, const RaftProtocol::Message& message) {
-    message.visit([&](const auto& received) { handle(context, from, received); });
-  }
 
-  void expire(RaftContext& context, const ElectionTimeout& timer);
-  void expire(RaftContext& context, const HeartbeatInterval& timer);
-  void expire(RaftContext& context, const QuorumCheck& timer);
-  void expire(RaftContext&, const NextOperation&) {}   // a client's: never set here
-  void expire(RaftContext&, const RequestTimeout&) {}  // the same
+  void handle(RaftContext& context, const ElectionTimeout& timer);
+  void handle(RaftContext& context, const HeartbeatInterval& timer);
+  void handle(RaftContext& context, const QuorumCheck& timer);
 
   // --- Roles change ---
   void handle(RaftContext& context, NodeId from, const PreVote& message);
@@ -94,7 +90,6 @@ struct Server {
   void handle(RaftContext& context, NodeId from, const RequestVoteReply& message);
   void handle(RaftContext& context, NodeId from, const TransferLeadership& message);
   void handle(RaftContext& context, NodeId from, const TimeoutNow& message);
-  void handle(RaftContext&, NodeId, const ClientReply&) {}  // never comes to a server
   void start_election(RaftContext& context);
   void count_vote(RaftContext& context, NodeId voter);
   void become_leader(RaftContext& context);

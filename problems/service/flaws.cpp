@@ -32,15 +32,10 @@ NodeFactory node_of(NodeId /*self*/, const ServiceConfig& config, const Rules& r
   return {};
 }
 
-void drop(Effects& effects, bool (*is_it)(const Effect& effect)) {
-  std::erase_if(effects, is_it);
-}
-
 // --- The question bank ---
 
-const Rules first_instance = check::swapped(reference_rules, [](Rules& rules) {
-  rules.pick = [](std::span<const loadbalancer::Load>, Random&) { return 0U; };
-});
+constexpr Rules first_instance{
+    .pick = [](std::span<const loadbalancer::Load>, Random&) { return 0U; }};
 
 // `instances[0]` of a service that nobody offers.
 struct Panics {
@@ -62,20 +57,18 @@ struct Panics {
   }
 };
 
-const Rules alias_list = check::swapped(reference_rules, [](Rules& rules) {
-  rules.to_show = [](Revision, Revision latest) { return latest; };
-});
+constexpr Rules alias_list{.to_show = [](Revision, Revision latest) { return latest; }};
 
-const Rules dup_register = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_same = [](const Instance&, const Instance&) { return false; };
-});
+constexpr Rules dup_register{.is_same = [](const Instance&, const Instance&) { return false; }};
 
-const Rules no_heartbeat = check::swapped(reference_rules, [](Rules& rules) {
-  rules.trust = [](const ServiceConfig&) -> Duration { return 1000h; };
-});
+void trust_for_ever(const Input& /*input*/, Effects& effects) {
+  for (Effect& effect : effects) {
+    if (check::timer_set<LeaseEnd>(effect) != nullptr) std::get<SetTimer>(effect).after = 1000h;
+  }
+}
 
 void wait_for_ever(const Input& /*input*/, Effects& effects) {
-  drop(effects, [](const Effect& one) { return check::timer_set<CallTimeout>(one) != nullptr; });
+  check::drop_set<CallTimeout>(effects);
 }
 
 // `return nil, nil`: nobody is called.
@@ -88,14 +81,11 @@ void call_nobody(const Input& input, Effects& effects) {
 
 // --- A registry ---
 
-const Rules late_deregister = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_meant = [](const Instance& known, const InstanceId&, NodeId sender) {
-    return known.address == sender;
-  };
-});
+constexpr Rules late_deregister{.is_meant = [](const Instance& known, const InstanceId&,
+                                               NodeId sender) { return known.address == sender; }};
 
 void forget_starts(const Input& /*input*/, Effects& effects) {
-  drop(effects, [](const Effect& one) { return std::holds_alternative<Write>(one); });
+  std::erase_if(effects, [](const Effect& one) { return std::holds_alternative<Write>(one); });
 }
 
 // --- The list of a caller ---
@@ -109,8 +99,7 @@ struct FetchesOnce {
     return !is_open || message.is<Call>() || message.is<CallReply>();
   }
   void leaves(Effects& effects) const {
-    if (is_open)
-      drop(effects, [](const Effect& one) { return check::sent_message<Watch>(one) != nullptr; });
+    if (is_open) check::drop_sent<Watch>(effects);
   }
 };
 
@@ -131,35 +120,26 @@ struct WatchesFromNow {
   }
 };
 
-const Rules empty_wipes = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_doubtful = [](std::size_t, std::size_t) { return false; };
-});
+constexpr Rules empty_wipes{.is_doubtful = [](std::size_t, std::size_t) { return false; }};
 
-const Rules mass_expiry = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_doubtful = [](std::size_t, std::size_t listed) { return listed == 0; };
-});
+constexpr Rules mass_expiry{
+    .is_doubtful = [](std::size_t, std::size_t listed) { return listed == 0; }};
 
-const Rules zombie_heartbeat = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_broken = [](std::uint32_t, const ServiceConfig&) { return false; };
-});
+constexpr Rules zombie_heartbeat{
+    .is_broken = [](std::uint32_t, const ServiceConfig&) { return false; }};
 
-const Rules breaker_global = check::swapped(
-    reference_rules, [](Rules& rules) { rules.breaker_of = [](NodeId) { return NodeId{}; }; });
+constexpr Rules breaker_global{.breaker_of = [](NodeId) { return NodeId{}; }};
 
-const Rules half_open_rush = check::swapped(
-    reference_rules, [](Rules& rules) { rules.may_probe = [](std::uint32_t) { return true; }; });
+constexpr Rules half_open_rush{.may_probe = [](std::uint32_t) { return true; }};
 
 // --- Retries ---
 
-const Rules retry_same = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_worth_a_try = [](std::span<const NodeId> tried, NodeId address) {
-    return tried.empty() || tried.front() == address;
-  };
-});
+constexpr Rules retry_same{.is_worth_a_try = [](std::span<const NodeId> tried, NodeId address) {
+  return tried.empty() || tried.front() == address;
+}};
 
-const Rules retry_nonidempotent = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_repeatable = [](Action, Status, const ServiceConfig&) { return true; };
-});
+constexpr Rules retry_nonidempotent{
+    .is_repeatable = [](Action, Status, const ServiceConfig&) { return true; }};
 
 void name_each_attempt(const Input& /*input*/, Effects& effects) {
   check::change_sent<Call>(effects, [](Call& call) {
@@ -167,29 +147,25 @@ void name_each_attempt(const Input& /*input*/, Effects& effects) {
   });
 }
 
-const Rules retry_storm = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_final = [](Status status) { return status == Status::ok || status == Status::invalid; };
-  rules.can_afford_retry = [](std::uint32_t) { return true; };
-  rules.is_broken = [](std::uint32_t, const ServiceConfig&) { return false; };
-});
+constexpr Rules retry_storm{
+    .is_broken = [](std::uint32_t, const ServiceConfig&) { return false; },
+    .is_final = [](Status status) { return status == Status::ok || status == Status::invalid; },
+    .can_afford_retry = [](std::uint32_t) { return true; }};
 
-const Rules sync_backoff = check::swapped(reference_rules, [](Rules& rules) {
-  rules.pause = [](std::uint32_t attempt, const ServiceConfig& config, Random&) {
-    return std::min((1 << (attempt - 1)) * config.backoff, config.backoff_max);
-  };
-});
+constexpr Rules sync_backoff{
+    .pause = [](std::uint32_t attempt, const ServiceConfig& config, Random&) {
+      return std::min((1 << (attempt - 1)) * config.backoff, config.backoff_max);
+    }};
 
 // --- Time ---
 
-const Rules no_propagation = check::swapped(reference_rules, [](Rules& rules) {
-  rules.patience = [](Duration, const ServiceConfig&) { return std::optional<Duration>(5s); };
-});
+constexpr Rules no_propagation{
+    .patience = [](Duration, const ServiceConfig&) { return std::optional<Duration>(5s); }};
 
 // --- An instance ---
 
-const Rules unbounded_queue = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_wait = [](std::size_t, Duration, const ServiceConfig&) { return true; };
-});
+constexpr Rules unbounded_queue{
+    .may_wait = [](std::size_t, Duration, const ServiceConfig&) { return true; }};
 
 // The process ends at once, and the registry hears of it from nobody.
 void go_without_a_word(const Input& input, Effects& effects) {
@@ -235,7 +211,8 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
      .story = "The question bank's instances leave \"when they stop\": one that crashes is there "
               "for ever.",
      .exposures = {{"SV-S13", "silence", 1}, {"SV-S4", "death", 1}},
-     .rules = &no_heartbeat},
+     .bend = trust_for_ever,
+     .letter = check::any_letter},
     {.id = "service.no-timeout",
      .story = "The question bank's calls have no time limit: who calls an instance that hangs, "
               "hangs.",

@@ -13,14 +13,16 @@ void Caller::on_start(ServiceContext& context, std::span<const ServiceProtocol::
   ask_registry(context);
 }
 
-void Caller::on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer) {
-  if (const auto* const timeout = timer.as<CallTimeout>()) {
-    end_attempt(context, works.at(timeout->request), Status::timed_out);
-  } else if (const auto* const pause = timer.as<RetryPause>()) {
-    begin_attempt(context, works.at(pause->request));
-  } else {
-    ask_registry(context);
-  }
+void Caller::handle(ServiceContext& context, const CallTimeout& timer) {
+  end_attempt(context, works.at(timer.request), Status::timed_out);
+}
+
+void Caller::handle(ServiceContext& context, const RetryPause& timer) {
+  begin_attempt(context, works.at(timer.request));
+}
+
+void Caller::handle(ServiceContext& context, const WatchInterval& /*timer*/) {
+  ask_registry(context);
 }
 
 // --- Who is there? ---

@@ -56,12 +56,13 @@ struct Caller {
   std::map<NodeId, CircuitBreaker> breakers;
   std::uint32_t budget = 0;  // for retries
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<Instances, Changes, Compacted, Call, CallReply>;
+  using Timers = Handled<CallTimeout, RetryPause, WatchInterval>;
   void on_start(ServiceContext& context, std::span<const ServiceProtocol::Record> disk);
-  void on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer);
-  void on_message(ServiceContext& context, NodeId from, const ServiceProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
+  void handle(ServiceContext& context, const CallTimeout& timer);
+  void handle(ServiceContext& context, const RetryPause& timer);
+  void handle(ServiceContext& context, const WatchInterval& timer);
 
   // --- Who is there? ---
   void ask_registry(ServiceContext& context) const;

@@ -21,10 +21,9 @@ void Registry::on_start(ServiceContext& context, std::span<const ServiceProtocol
   states[life * revisions_of_a_life] = {};  // 1
 }
 
-void Registry::on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer) {
-  const InstanceId& id = timer.as<LeaseEnd>()->id;
-  context.note("has not heard of {} for {}: takes it out", id, to_string(config.lease));
-  remove(context, [&](const Instance& known) { return known.id == id; });
+void Registry::handle(ServiceContext& context, const LeaseEnd& timer) {
+  context.note("has not heard of {} for {}: takes it out", timer.id, to_string(config.lease));
+  remove(context, [&](const Instance& known) { return known.id == timer.id; });
 }
 
 // --- Instances come and go ---
@@ -33,7 +32,7 @@ void Registry::handle(ServiceContext& context, NodeId from, const Registration& 
   const Instance& instance = message.instance;
   context.send(from, Registered{instance.id});
   if (ended.contains(instance.id)) return;  // it was sent before it left
-  context.set_timer(LeaseEnd{instance.id}, rules->trust(config));
+  context.set_timer(LeaseEnd{instance.id}, config.lease);
   InstanceList list = list_of(message.service, latest());
   const bool is_known = std::any_of(list.begin(), list.end(), [&](const Instance& known) {
     return rules->is_same(known, instance);

@@ -44,12 +44,11 @@ struct Registry {
   std::set<InstanceId> ended;            // they have deregistered, and never come back
   std::map<std::pair<NodeId, std::string>, Watcher> watchers;  // by their names and the service
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<Registration, Deregistration, Lookup, Watch>;
+  using Timers = Handled<LeaseEnd>;
   void on_start(ServiceContext& context, std::span<const ServiceProtocol::Record> disk);
-  void on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer);
-  void on_message(ServiceContext& context, NodeId from, const ServiceProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
+  void handle(ServiceContext& context, const LeaseEnd& timer);
 
   // --- Instances come and go ---
   void handle(ServiceContext& context, NodeId from, const Registration& message);

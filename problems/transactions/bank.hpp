@@ -3,7 +3,6 @@
 #pragma once
 
 #include "common/core/assert.hpp"
-#include "common/core/give.hpp"
 #include "problems/transactions/messages.hpp"
 #include "problems/transactions/rules.hpp"
 

@@ -54,34 +54,24 @@ Implementation by(CommitProtocol protocol) {
 
 // --- Swapped rules ---
 
-const Rules vote_count = check::swapped(reference_rules, [](Rules& rules) {
-  rules.may_commit = [](std::size_t yes_votes, std::size_t participants) {
-    return 2 * yes_votes > participants;
-  };
-});
+constexpr Rules vote_count{.may_commit = [](std::size_t yes_votes, std::size_t participants) {
+  return 2 * yes_votes > participants;
+}};
 
-const Rules forget_early = check::swapped(
-    reference_rules, [](Rules& rules) { rules.may_forget = [](std::size_t) { return true; }; });
+constexpr Rules forget_early{.may_forget = [](std::size_t) { return true; }};
 
-const Rules late_prepare = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_over = [](const Verdicts&, TransactionId) { return false; };
-});
+constexpr Rules late_prepare{.is_over = [](const Verdicts&, TransactionId) { return false; }};
 
-const Rules read_indoubt = check::swapped(reference_rules, [](Rules& rules) {
-  rules.locks_after_restart = [](const std::map<TransactionId, Prepared>&) { return Locks{}; };
-});
+constexpr Rules read_indoubt{
+    .locks_after_restart = [](const std::map<TransactionId, Prepared>&) { return Locks{}; }};
 
-const Rules unilateral_abort = check::swapped(reference_rules, [](Rules& rules) {
-  rules.outcome_among = [](const std::vector<Standing>& told) {
-    return std::optional(reference_rules.outcome_among(told).value_or(Verdict::abort));
-  };
-});
+constexpr Rules unilateral_abort{.outcome_among = [](const std::vector<Standing>& told) {
+  return std::optional(reference_rules.outcome_among(told).value_or(Verdict::abort));
+}};
 
-const Rules unilateral_commit = check::swapped(reference_rules, [](Rules& rules) {
-  rules.outcome_among = [](const std::vector<Standing>& told) {
-    return std::optional(reference_rules.outcome_among(told).value_or(Verdict::commit));
-  };
-});
+constexpr Rules unilateral_commit{.outcome_among = [](const std::vector<Standing>& told) {
+  return std::optional(reference_rules.outcome_among(told).value_or(Verdict::commit));
+}};
 
 // What the predicate says comes first, before what can be refused.
 template <typename Predicate>
@@ -91,27 +81,21 @@ std::vector<Change> beginning_with(const std::vector<Change>& changes, Predicate
   return steps;
 }
 
-const Rules dirty_saga_read = check::swapped(reference_rules, [](Rules& rules) {
-  rules.steps_of = [](const std::vector<Change>& changes) {
-    return beginning_with(
-        changes, [](const Change& step) { return step.amount > 0 && step.account != letters; });
-  };
-});
+constexpr Rules dirty_saga_read{.steps_of = [](const std::vector<Change>& changes) {
+  return beginning_with(
+      changes, [](const Change& step) { return step.amount > 0 && step.account != letters; });
+}};
 
-const Rules pivot_wrong = check::swapped(reference_rules, [](Rules& rules) {
-  rules.steps_of = [](const std::vector<Change>& changes) {
-    return beginning_with(changes, [](const Change& step) { return step.account == letters; });
-  };
-});
+constexpr Rules pivot_wrong{.steps_of = [](const std::vector<Change>& changes) {
+  return beginning_with(changes, [](const Change& step) { return step.account == letters; });
+}};
 
-const Rules compensation_not_idempotent = check::swapped(reference_rules, [](Rules& rules) {
-  rules.is_repeated = [](const Answers& answers, Action action) {
-    return action != Action::compensate && answers.contains(action);
-  };
-});
+constexpr Rules compensation_not_idempotent{
+    .is_repeated = [](const Answers& answers, Action action) {
+      return action != Action::compensate && answers.contains(action);
+    }};
 
-const Rules compensate_before_action = check::swapped(
-    reference_rules, [](Rules& rules) { rules.may_begin = [](const Answers&) { return true; }; });
+constexpr Rules compensate_before_action{.may_begin = [](const Answers&) { return true; }};
 
 // --- Crooked contexts ---
 
@@ -125,29 +109,23 @@ void never_write(const Input& /*input*/, Effects& effects) {
 
 // What should come after the sync comes before it, for whoever sends such a message.
 template <typename Message>
-void sync_after(const Input& /*input*/, Effects& effects) {
+void sync_after(const Input& input, Effects& effects) {
   const bool tells = std::any_of(effects.begin(), effects.end(), [](const Effect& effect) {
     return check::sent_message<Message>(effect) != nullptr;
   });
-  if (!tells) return;
-  std::stable_partition(effects.begin(), effects.end(),
-                        [](const Effect& effect) { return !std::holds_alternative<Sync>(effect); });
+  if (tells) check::sync_last(input, effects);
 }
 
 void wait_for_ever(const Input& /*input*/, Effects& effects) {
-  std::erase_if(effects, [](const Effect& effect) {
-    return check::timer_set<VoteTimeout>(effect) != nullptr;
-  });
+  check::drop_set<VoteTimeout>(effects);
 }
 
 // Knows after a restart where it was, and waits for the answer to what it has never asked.
 void wait_after_restart(const Input& input, Effects& effects) {
   if (input.message != nullptr || input.timer != nullptr) return;
-  std::erase_if(effects, [](const Effect& effect) {
-    return check::sent_message<StepRequest>(effect) != nullptr ||
-           check::timer_set<StepInterval>(effect) != nullptr ||
-           check::timer_set<StepTimeout>(effect) != nullptr;
-  });
+  check::drop_sent<StepRequest>(effects);
+  check::drop_set<StepInterval>(effects);
+  check::drop_set<StepTimeout>(effects);
 }
 
 // One after the other, behind a lock that nobody else has: what can go wrong?
@@ -184,11 +162,7 @@ struct ExecutesAtCommit {
     return true;
   }
 
-  static void leaves(Effects& effects) {
-    std::erase_if(effects, [](const Effect& effect) {
-      return check::sent_message<VoteReply>(effect) != nullptr;
-    });
-  }
+  static void leaves(Effects& effects) { check::drop_sent<VoteReply>(effects); }
 };
 
 // Says yes without looking, and looks when all have been told that everybody has said yes.
@@ -206,11 +180,7 @@ struct LooksAfterPreCommit {
     if (found != kept.end()) message = found->second;
     return true;
   }
-  static void leaves(Effects& effects) {
-    std::erase_if(effects, [](const Effect& effect) {
-      return check::sent_message<VoteReply>(effect) != nullptr;
-    });
-  }
+  static void leaves(Effects& effects) { check::drop_sent<VoteReply>(effects); }
 };
 
 // Writes down what it was about to do when it has done the first of it.

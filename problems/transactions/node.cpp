@@ -34,16 +34,15 @@ void Coordinator::on_start(BankContext& context, std::span<const BankProtocol::R
   }
 }
 
-void Coordinator::on_timer(BankContext& context, const BankProtocol::Timer& timer) {
-  if (const auto* const unanswered = timer.as<VoteTimeout>()) {
-    DSYS_INVARIANT(ongoing.contains(unanswered->transaction));
-    const auto& missing = ongoing.at(unanswered->transaction).missing;
-    context.note("has no vote of {} on transaction {}", fmt::join(missing, ", "),
-                 unanswered->transaction);
-    abort(context, unanswered->transaction);
-  } else if (const auto* const untold = timer.as<DecisionInterval>()) {
-    tell_commit(context, untold->transaction);
-  }
+void Coordinator::handle(BankContext& context, const VoteTimeout& timer) {
+  DSYS_INVARIANT(ongoing.contains(timer.transaction));
+  const auto& missing = ongoing.at(timer.transaction).missing;
+  context.note("has no vote of {} on transaction {}", fmt::join(missing, ", "), timer.transaction);
+  abort(context, timer.transaction);
+}
+
+void Coordinator::handle(BankContext& context, const DecisionInterval& timer) {
+  tell_commit(context, timer.transaction);
 }
 
 // --- A client asks ---

@@ -12,6 +12,7 @@
 //   4. What is promised is locked, and an account is locked for one transaction.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/transactions/bank.hpp"
 
 #include <map>
@@ -39,12 +40,12 @@ struct Coordinator {
   std::map<TransactionId, Ongoing> ongoing;
   Desk desk;
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<BeginRequest, TransferRequest, VoteReply, Acknowledgement, Inquiry>;
+  using Timers = Handled<VoteTimeout, DecisionInterval>;
   void on_start(BankContext& context, std::span<const BankProtocol::Record> disk);
-  void on_timer(BankContext& context, const BankProtocol::Timer& timer);
-  void on_message(BankContext& context, NodeId from, const BankProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
+  void handle(BankContext& context, const VoteTimeout& timer);
+  void handle(BankContext& context, const DecisionInterval& timer);
 
   // --- A client asks ---
   void handle(BankContext& context, NodeId from, const BeginRequest& message);
@@ -75,12 +76,11 @@ struct Participant {
   // --- In memory ---
   std::map<TransactionId, std::vector<Standing>> told;  // since it last asked
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<Prepare, Decision, Inquiry, StandingReply>;
+  using Timers = Handled<InquiryInterval>;
   void on_start(BankContext& context, std::span<const BankProtocol::Record> disk);
-  void on_timer(BankContext& context, const BankProtocol::Timer& timer);
-  void on_message(BankContext& context, NodeId from, const BankProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
+  void handle(BankContext& context, const InquiryInterval& timer);
 
   // --- Phase one, and phase two ---
   void handle(BankContext& context, NodeId from, const Prepare& message);

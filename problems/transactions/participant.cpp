@@ -34,10 +34,9 @@ void Participant::on_start(BankContext& context, std::span<const BankProtocol::R
   for (const auto& [transaction, prepared] : in_doubt) ask(context, transaction);
 }
 
-void Participant::on_timer(BankContext& context, const BankProtocol::Timer& timer) {
-  const auto* const expired = timer.as<InquiryInterval>();
-  DSYS_INVARIANT(expired != nullptr && in_doubt.contains(expired->transaction));
-  const TransactionId transaction = expired->transaction;
+void Participant::handle(BankContext& context, const InquiryInterval& timer) {
+  DSYS_INVARIANT(in_doubt.contains(timer.transaction));
+  const TransactionId transaction = timer.transaction;
   const auto said = told.find(transaction);
   const auto verdict =
       rules->outcome_among(said == told.end() ? std::vector<Standing>{} : said->second);

@@ -33,15 +33,15 @@ void Orchestrator::on_start(BankContext& context, std::span<const BankProtocol::
   }
 }
 
-void Orchestrator::on_timer(BankContext& context, const BankProtocol::Timer& timer) {
-  if (const auto* const unanswered = timer.as<StepTimeout>()) {
-    context.note("has no answer to step {} of transaction {}: it may have been made, or not",
-                 known(sagas, unanswered->transaction).made + 1, unanswered->transaction);
-    decide(context, unanswered->transaction, Verdict::abort);
-    go_on(context, unanswered->transaction);
-  } else if (const auto* const unheard = timer.as<StepInterval>()) {
-    ask(context, unheard->transaction);
-  }
+void Orchestrator::handle(BankContext& context, const StepTimeout& timer) {
+  context.note("has no answer to step {} of transaction {}: it may have been made, or not",
+               known(sagas, timer.transaction).made + 1, timer.transaction);
+  decide(context, timer.transaction, Verdict::abort);
+  go_on(context, timer.transaction);
+}
+
+void Orchestrator::handle(BankContext& context, const StepInterval& timer) {
+  ask(context, timer.transaction);
 }
 
 // --- A client asks, and services answer ---

@@ -10,6 +10,7 @@
 //   3. On the way back steps are undone in reverse order, also the one of which nothing was heard.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/transactions/bank.hpp"
 
 #include <cstdint>
@@ -46,12 +47,12 @@ struct Orchestrator {
   std::map<TransactionId, Saga> sagas;
   Desk desk;
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<BeginRequest, TransferRequest, StepReply>;
+  using Timers = Handled<StepTimeout, StepInterval>;
   void on_start(BankContext& context, std::span<const BankProtocol::Record> disk);
-  void on_timer(BankContext& context, const BankProtocol::Timer& timer);
-  void on_message(BankContext& context, NodeId from, const BankProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
+  void handle(BankContext& context, const StepTimeout& timer);
+  void handle(BankContext& context, const StepInterval& timer);
 
   // --- A client asks, and services answer ---
   void handle(BankContext& context, NodeId from, const BeginRequest& message);

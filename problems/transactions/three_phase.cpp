@@ -1,8 +1,6 @@
 // The coordinator; three_phase_participant.cpp goes on from here.
 #include "problems/transactions/three_phase.hpp"
 
-#include "common/core/assert.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -30,14 +28,13 @@ void ThreePhaseCoordinator::on_start(BankContext& context,
   for (const auto& [transaction, one] : ongoing) begin_round(context, transaction, Round::asking);
 }
 
-void ThreePhaseCoordinator::on_timer(BankContext& context, const BankProtocol::Timer& timer) {
-  if (const auto* const unanswered = timer.as<VoteTimeout>()) {
-    return abort(context, unanswered->transaction);
-  }
-  const auto* const untold = timer.as<DecisionInterval>();
-  DSYS_INVARIANT(untold != nullptr);
-  const bool is_crashed = known(ongoing, untold->transaction).round == Round::pre_committing;
-  return is_crashed ? commit(context, untold->transaction) : tell(context, untold->transaction);
+void ThreePhaseCoordinator::handle(BankContext& context, const VoteTimeout& timer) {
+  abort(context, timer.transaction);
+}
+
+void ThreePhaseCoordinator::handle(BankContext& context, const DecisionInterval& timer) {
+  const bool is_crashed = known(ongoing, timer.transaction).round == Round::pre_committing;
+  return is_crashed ? commit(context, timer.transaction) : tell(context, timer.transaction);
 }
 
 void ThreePhaseCoordinator::handle(BankContext& context, NodeId from, const BeginRequest& message) {

@@ -14,6 +14,7 @@
 //   3. Who was down decides nothing: it asks.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/transactions/bank.hpp"
 
 #include <cstdint>
@@ -40,12 +41,13 @@ struct ThreePhaseCoordinator {
   std::map<TransactionId, Agreeing> ongoing;  // on disk from the second round on
   Desk desk;
 
+  using Messages = Handled<BeginRequest, TransferRequest, VoteReply, PreCommitReply,
+                           Acknowledgement, StateReply>;
+  using Timers = Handled<VoteTimeout, DecisionInterval>;
   void on_start(BankContext& context, std::span<const BankProtocol::Record> disk);
-  void on_timer(BankContext& context, const BankProtocol::Timer& timer);
-  void on_message(BankContext& context, NodeId from, const BankProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
 
+  void handle(BankContext& context, const VoteTimeout& timer);
+  void handle(BankContext& context, const DecisionInterval& timer);
   void handle(BankContext& context, NodeId from, const BeginRequest& message);
   void handle(BankContext& context, NodeId from, const TransferRequest& message);
   void handle(BankContext& context, NodeId from, const VoteReply& message);
@@ -79,12 +81,11 @@ struct ThreePhaseParticipant {
   std::map<TransactionId, Promise> promises;  // on disk, but for how far they are
   Verdicts finished;                          // on disk
 
+  using Messages = Handled<Prepare, PreCommit, Decision, StateRequest, StateReply>;
+  using Timers = Handled<InquiryInterval>;
   void on_start(BankContext& context, std::span<const BankProtocol::Record> disk);
-  void on_timer(BankContext& context, const BankProtocol::Timer& timer);
-  void on_message(BankContext& context, NodeId from, const BankProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
 
+  void handle(BankContext& context, const InquiryInterval& timer);
   void handle(BankContext& context, NodeId from, const Prepare& message);
   void handle(BankContext& context, NodeId from, const PreCommit& message);
   void handle(BankContext& context, NodeId from, const Decision& message);

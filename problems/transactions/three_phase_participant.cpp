@@ -2,8 +2,6 @@
 // coordinator is silent, those who live decide.
 #include "problems/transactions/three_phase.hpp"
 
-#include "common/core/assert.hpp"
-
 #include <algorithm>
 #include <span>
 #include <utility>
@@ -93,10 +91,8 @@ void ThreePhaseParticipant::listen(BankContext& context, TransactionId transacti
   context.set_timer(InquiryInterval{transaction}, config.vote_timeout + config.inquiry_interval);
 }
 
-void ThreePhaseParticipant::on_timer(BankContext& context, const BankProtocol::Timer& timer) {
-  const auto* const expired = timer.as<InquiryInterval>();
-  DSYS_INVARIANT(expired != nullptr);
-  const TransactionId transaction = expired->transaction;
+void ThreePhaseParticipant::handle(BankContext& context, const InquiryInterval& timer) {
+  const TransactionId transaction = timer.transaction;
   if (known(promises, transaction).is_asking) return decide(context, transaction);
   context.note("hears nothing of transaction {}: takes the coordinator for crashed", transaction);
   ask(context, transaction);

@@ -39,13 +39,13 @@ void Reserver::on_start(BankContext& context, std::span<const BankProtocol::Reco
   }
 }
 
-void Reserver::on_timer(BankContext& context, const BankProtocol::Timer& timer) {
-  if (const auto* const unanswered = timer.as<VoteTimeout>()) {
-    context.note("has not all of transaction {} reserved in time", unanswered->transaction);
-    cancel(context, unanswered->transaction);
-  } else if (const auto* const unheard = timer.as<DecisionInterval>()) {
-    ask(context, unheard->transaction, Action::confirm);
-  }
+void Reserver::handle(BankContext& context, const VoteTimeout& timer) {
+  context.note("has not all of transaction {} reserved in time", timer.transaction);
+  cancel(context, timer.transaction);
+}
+
+void Reserver::handle(BankContext& context, const DecisionInterval& timer) {
+  ask(context, timer.transaction, Action::confirm);
 }
 
 // --- A client asks, and services answer ---

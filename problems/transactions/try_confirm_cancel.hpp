@@ -9,6 +9,7 @@
 //   2. What is not remembered is to be cancelled, so it is remembered until all have confirmed it.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/transactions/bank.hpp"
 
 #include <cstdint>
@@ -38,12 +39,12 @@ struct Reserver {
   std::map<TransactionId, Reservation> reservations;
   Desk desk;
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<BeginRequest, TransferRequest, StepReply>;
+  using Timers = Handled<VoteTimeout, DecisionInterval>;
   void on_start(BankContext& context, std::span<const BankProtocol::Record> disk);
-  void on_timer(BankContext& context, const BankProtocol::Timer& timer);
-  void on_message(BankContext& context, NodeId from, const BankProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
+  void handle(BankContext& context, const VoteTimeout& timer);
+  void handle(BankContext& context, const DecisionInterval& timer);
 
   // --- A client asks, and services answer ---
   void handle(BankContext& context, NodeId from, const BeginRequest& message);

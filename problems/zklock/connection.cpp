@@ -22,7 +22,7 @@ void Client::connect(LockContext& context) {
   context.set_timer(ReadTimeout{}, connect_timeout);
 }
 
-void Client::handle(LockContext& context, const ConnectResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const ConnectResponse& message) {
   const bool is_expected = link == Link::connecting && message.call == opened_by;
   if (!is_expected) return;
   context.cancel_timer(ReadTimeout{});
@@ -45,12 +45,12 @@ void Client::handle(LockContext& context, const ConnectResponse& message) {
 
 // --- The connection is lost ---
 
-void Client::handle(LockContext& context, const ConnectionClosed& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const ConnectionClosed& message) {
   if (message.call >= opened_by) disconnect(context);
 }
 
 // No answer to a request means that nothing is known, and that the connection is of no use.
-void Client::expire(LockContext& context, const RequestTimeout& /*timer*/) {
+void Client::handle(LockContext& context, const RequestTimeout& /*timer*/) {
   if (awaits_resource() && rules->may_act(link)) return ask(context);
   if (is_connected()) disconnect(context);
 }
@@ -71,7 +71,7 @@ void Client::disconnect(LockContext& context) {
   context.set_timer(ReconnectPause{}, config.reconnect_pause);
 }
 
-void Client::expire(LockContext& context, const ReconnectPause& /*timer*/) {
+void Client::handle(LockContext& context, const ReconnectPause& /*timer*/) {
   DSYS_INVARIANT(link == Link::pausing);
   const bool has_no_need = session == 0 && phase == Phase::idle;
   if (!has_no_need) return connect(context);
@@ -100,7 +100,7 @@ void Client::resume(LockContext& context) {
 }
 
 // This server might not know yet of what was done over the lost connection: hence the sync.
-void Client::handle(LockContext& context, const SyncResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const SyncResponse& message) {
   rely_on(context, message.call);
   const bool is_expected = phase == Phase::syncing && message.call == call;
   if (is_expected) enter(context, Phase::searching);
@@ -122,7 +122,7 @@ void Client::find_place(LockContext& context, const std::vector<std::string>& ch
 
 // --- The session ---
 
-void Client::expire(LockContext& context, const PingInterval& /*timer*/) {
+void Client::handle(LockContext& context, const PingInterval& /*timer*/) {
   if (!is_connected()) return;
   const Call ping = ++last_call;
   under_way[ping] = context.now();
@@ -130,7 +130,7 @@ void Client::expire(LockContext& context, const PingInterval& /*timer*/) {
   context.set_timer(PingInterval{}, timeout / 3);
 }
 
-void Client::handle(LockContext& context, const PingResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const PingResponse& message) {
   rely_on(context, message.call);
   if (message.events > events) disconnect(context);
 }
@@ -163,7 +163,7 @@ void Client::look_at_clock(LockContext& context) {
   if (is_suspect && now >= deadline()) lose_locks(context);
 }
 
-void Client::expire(LockContext& context, const ReadTimeout& /*timer*/) {
+void Client::handle(LockContext& context, const ReadTimeout& /*timer*/) {
   if (link == Link::connecting) return disconnect(context);
   watch_clock(context);
 }

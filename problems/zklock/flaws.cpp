@@ -29,61 +29,40 @@ NodeFactory node_of(NodeId self, const LockConfig& config, const Rules& rules) {
 
 // --- Swapped rules ---
 
-const Rules create_is_lock = check::swapped(reference_rules, [](Rules& rules) {
-  rules.blocker = [](const Queue&, const std::string&, LockKind) {
-    return std::optional<std::string>();
-  };
-});
+constexpr Rules create_is_lock{.blocker = [](const Queue&, const std::string&, LockKind) {
+  return std::optional<std::string>();
+}};
 
-const Rules no_parent = check::swapped(reference_rules, [](Rules& rules) {
-  rules.directory = [](const std::string&) { return std::string("/"); };
-});
+constexpr Rules no_parent{.directory = [](const std::string&) { return std::string("/"); }};
 
-const Rules watch_lowest = check::swapped(reference_rules, [](Rules& rules) {
-  rules.blocker = [](const Queue& queue, const std::string& own, LockKind) {
-    const bool is_first = queue.empty() || queue.front().name == own;
-    return is_first ? std::nullopt : std::optional<std::string>(queue.front().name);
-  };
-});
+constexpr Rules watch_lowest{.blocker = [](const Queue& queue, const std::string& own, LockKind) {
+  const bool is_first = queue.empty() || queue.front().name == own;
+  return is_first ? std::nullopt : std::optional<std::string>(queue.front().name);
+}};
 
-const Rules retry_create = check::swapped(reference_rules, [](Rules& rules) {
-  rules.must_search = [](const std::string&) { return false; };
-});
+constexpr Rules retry_create{.must_search = [](const std::string&) { return false; }};
 
-const Rules no_sync = check::swapped(
-    reference_rules, [](Rules& rules) { rules.must_sync = [](Zxid) { return false; }; });
+constexpr Rules no_sync{.must_sync = [](Zxid) { return false; }};
 
-const Rules disconnect_is_loss = check::swapped(reference_rules, [](Rules& rules) {
-  rules.has_ended = [](SessionId session, SessionId) { return session != 0; };
-});
+constexpr Rules disconnect_is_loss{
+    .has_ended = [](SessionId session, SessionId) { return session != 0; }};
 
-const Rules ignore_disconnect = check::swapped(
-    reference_rules, [](Rules& rules) { rules.may_act = [](Link) { return true; }; });
+constexpr Rules ignore_disconnect{.may_act = [](Link) { return true; }};
 
-const Rules timeout_leaves_node = check::swapped(reference_rules, [](Rules& rules) {
-  rules.must_remove = [](const std::string&) { return false; };
-});
+constexpr Rules timeout_leaves_node{.must_remove = [](const std::string&) { return false; }};
 
-const Rules string_sort = check::swapped(reference_rules, [](Rules& rules) {
-  rules.comes_before = [](const QueueName& left, const QueueName& right) {
-    return left.name < right.name;
-  };
-});
+constexpr Rules string_sort{.comes_before = [](const QueueName& left, const QueueName& right) {
+  return left.name < right.name;
+}};
 
 // One more than the number, since the first is 0, and 0 would be no token.
-const Rules seq_token = check::swapped(reference_rules, [](Rules& rules) {
-  rules.fencing_token = [](const Place& place) { return number_of(place.path) + 1; };
-});
+constexpr Rules seq_token{
+    .fencing_token = [](const Place& place) { return number_of(place.path) + 1; }};
 
-const Rules no_fencing = check::swapped(reference_rules, [](Rules& rules) {
-  rules.fencing_token = [](const Place&) { return Zxid{0}; };
-});
+constexpr Rules no_fencing{.fencing_token = [](const Place&) { return Zxid{0}; }};
 
-const Rules fence_strict = check::swapped(reference_rules, [](Rules& rules) {
-  rules.accepts = [](Zxid token, Zxid highest_token) {
-    return token == 0 || token > highest_token;
-  };
-});
+constexpr Rules fence_strict{
+    .accepts = [](Zxid token, Zxid highest_token) { return token == 0 || token > highest_token; }};
 
 // --- Crooked contexts ---
 
@@ -109,9 +88,7 @@ bool drop_listing(Effects& effects) {
     return sent_message<GetChildrenRequest>(effect) != nullptr;
   };
   if (std::erase_if(effects, lists) == 0) return false;
-  std::erase_if(effects, [](const Effect& effect) {
-    return check::timer_set<RequestTimeout>(effect) != nullptr;
-  });
+  check::drop_set<RequestTimeout>(effects);
   return true;
 }
 

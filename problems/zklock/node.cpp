@@ -21,7 +21,7 @@ void Client::on_start(LockContext& context, std::span<const LockProtocol::Record
 // nor perhaps the session. Then what has expired may be of no concern any more.
 void Client::on_timer(LockContext& context, const LockProtocol::Timer& timer) {
   look_at_clock(context);
-  timer.visit([&](const auto& expired) { expire(context, expired); });
+  give(*this, context, timer);
 }
 
 void Client::on_message(LockContext& context, NodeId from, const LockProtocol::Message& message) {
@@ -29,16 +29,15 @@ void Client::on_message(LockContext& context, NodeId from, const LockProtocol::M
   const bool is_of_this_connection =
       from == server() && (is_connected() || link == Link::connecting);
   if (from != config.resource && !is_of_this_connection) return;
-  const auto take = [&](const auto& received) {
+  message.visit([&](const auto& received) {
     if constexpr (requires { received.zxid; }) last_zxid = std::max(last_zxid, received.zxid);
-    handle(context, received);
-  };
-  message.visit(take);
+  });
+  give(*this, context, from, message);
 }
 
 // --- Taking the lock ---
 
-void Client::expire(LockContext& context, const NextRound& /*timer*/) {
+void Client::handle(LockContext& context, const NextRound& /*timer*/) {
   DSYS_INVARIANT(phase == Phase::idle && places.empty());
   context.emit(Requested{config.lock});
   if (config.acquire_timeout > 0ns) context.set_timer(AcquireTimeout{}, config.acquire_timeout);
@@ -65,7 +64,7 @@ void Client::stand_again(LockContext& context) {
   stand_in_queue(context, gone.lock, gone.kind);
 }
 
-void Client::handle(LockContext& context, const CreateResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const CreateResponse& message) {
   rely_on(context, message.call);
   if (message.call != call) return;
   Place& place = current();
@@ -80,7 +79,7 @@ void Client::handle(LockContext& context, const CreateResponse& message) {
   proceed(context);
 }
 
-void Client::handle(LockContext& context, const GetChildrenResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const GetChildrenResponse& message) {
   rely_on(context, message.call);
   if (message.call != call) return;
   if (phase == Phase::searching) return find_place(context, message.children);
@@ -102,7 +101,7 @@ void Client::own_or_wait(LockContext& context, const std::vector<std::string>& c
   become_owner(context);
 }
 
-void Client::handle(LockContext& context, const ExistsResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const ExistsResponse& message) {
   rely_on(context, message.call);
   const bool is_there = message.error == Error::none;
   if (link == Link::verifying && message.call == verified_by) {
@@ -124,13 +123,13 @@ void Client::handle(LockContext& context, const ExistsResponse& message) {
 }
 
 // The one before has gone: it may have been the owner, or have waited as well.
-void Client::handle(LockContext& context, const WatchedEvent& /*message*/) {
+void Client::handle(LockContext& context, NodeId /*from*/, const WatchedEvent& /*message*/) {
   ++events;
   const bool is_waiting = phase == Phase::watching || phase == Phase::waiting;
   if (is_waiting) enter(context, Phase::listing);
 }
 
-void Client::expire(LockContext& context, const AcquireTimeout& /*timer*/) {
+void Client::handle(LockContext& context, const AcquireTimeout& /*timer*/) {
   Place& place = current();
   DSYS_INVARIANT(place.claim == Claim::wanted);
   place.claim = Claim::given_up;
@@ -166,7 +165,7 @@ void Client::work(LockContext& context) {
   context.set_timer(WorkDone{}, config.work);
 }
 
-void Client::handle(LockContext& context, const ResourceReply& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const ResourceReply& message) {
   const bool is_expected = message.call == call && awaits_resource();
   if (!is_expected) return;  // an answer too late, or the second to one question
   if (!message.accepted) {
@@ -180,7 +179,7 @@ void Client::handle(LockContext& context, const ResourceReply& message) {
   release(context);
 }
 
-void Client::expire(LockContext& context, const WorkDone& /*timer*/) {
+void Client::handle(LockContext& context, const WorkDone& /*timer*/) {
   if (phase != Phase::working) return;
   if (!errand_done) return stand_in_queue(context, config.errand, LockKind::plain);
   const bool writes = config.increments > 0 && config.kind != LockKind::read;
@@ -199,7 +198,7 @@ void Client::release(LockContext& context) {
 }
 
 // If it is already gone, that counts as removed.
-void Client::handle(LockContext& context, const DeleteResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const DeleteResponse& message) {
   rely_on(context, message.call);
   const bool is_expected = phase == Phase::deleting && message.call == call;
   if (is_expected) leave_queue(context);
@@ -224,7 +223,7 @@ void Client::leave_queue(LockContext& context) {
   if (session != 0) enter(context, Phase::closing);
 }
 
-void Client::handle(LockContext& context, const CloseSessionResponse& message) {
+void Client::handle(LockContext& context, NodeId /*from*/, const CloseSessionResponse& message) {
   const bool is_expected = phase == Phase::closing && message.call == call;
   if (!is_expected) return;
   session = 0;

@@ -15,6 +15,7 @@
 #pragma once
 
 #include "common/core/assert.hpp"
+#include "common/core/give.hpp"
 #include "problems/zklock/messages.hpp"
 #include "problems/zklock/rules.hpp"
 
@@ -60,61 +61,60 @@ struct Client {
   bool errand_done = false;
   std::int64_t counter = 0;  // as last read
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<CreateResponse, GetChildrenResponse, ExistsResponse, WatchedEvent,
+                           ResourceReply, DeleteResponse, CloseSessionResponse, ConnectResponse,
+                           ConnectionClosed, SyncResponse, PingResponse>;
+  using Timers = Handled<NextRound, AcquireTimeout, WorkDone, ReconnectPause, RequestTimeout,
+                         PingInterval, ReadTimeout, SessionDeadline>;
   void on_start(LockContext& context, std::span<const LockProtocol::Record> disk);
   void on_timer(LockContext& context, const LockProtocol::Timer& timer);
   void on_message(LockContext& context, NodeId from, const LockProtocol::Message& message);
 
   // --- Taking the lock ---
-  void expire(LockContext& context, const NextRound& timer);
-  void handle(LockContext& context, const CreateResponse& message);
-  void handle(LockContext& context, const GetChildrenResponse& message);
-  void handle(LockContext& context, const ExistsResponse& message);
-  void handle(LockContext& context, const WatchedEvent& message);
-  void expire(LockContext& context, const AcquireTimeout& timer);
+  void handle(LockContext& context, const NextRound& timer);
+  void handle(LockContext& context, NodeId from, const CreateResponse& message);
+  void handle(LockContext& context, NodeId from, const GetChildrenResponse& message);
+  void handle(LockContext& context, NodeId from, const ExistsResponse& message);
+  void handle(LockContext& context, NodeId from, const WatchedEvent& message);
+  void handle(LockContext& context, const AcquireTimeout& timer);
   void stand_in_queue(LockContext& context, const std::string& lock, LockKind kind);
   void stand_again(LockContext& context);
   void proceed(LockContext& context);
   void own_or_wait(LockContext& context, const std::vector<std::string>& children);
 
   // --- Owning it, and giving it back ---
-  void handle(LockContext& context, const ResourceReply& message);
-  void expire(LockContext& context, const WorkDone& timer);
-  void handle(LockContext& context, const DeleteResponse& message);
-  void handle(LockContext& context, const CloseSessionResponse& message);
+  void handle(LockContext& context, NodeId from, const ResourceReply& message);
+  void handle(LockContext& context, const WorkDone& timer);
+  void handle(LockContext& context, NodeId from, const DeleteResponse& message);
+  void handle(LockContext& context, NodeId from, const CloseSessionResponse& message);
   void become_owner(LockContext& context);
   void work(LockContext& context);
   void release(LockContext& context);
   void leave_queue(LockContext& context);
 
   // --- The connection (connection.cpp) ---
-  void handle(LockContext& context, const ConnectResponse& message);
-  void handle(LockContext& context, const ConnectionClosed& message);
-  void handle(LockContext& context, const SyncResponse& message);
-  void expire(LockContext& context, const ReconnectPause& timer);
-  void expire(LockContext& context, const RequestTimeout& timer);
+  void handle(LockContext& context, NodeId from, const ConnectResponse& message);
+  void handle(LockContext& context, NodeId from, const ConnectionClosed& message);
+  void handle(LockContext& context, NodeId from, const SyncResponse& message);
+  void handle(LockContext& context, const ReconnectPause& timer);
+  void handle(LockContext& context, const RequestTimeout& timer);
   void connect(LockContext& context);
   void disconnect(LockContext& context);
   void resume(LockContext& context);
   void find_place(LockContext& context, const std::vector<std::string>& children);
 
   // --- The session ---
-  void handle(LockContext& context, const PingResponse& message);
-  void expire(LockContext& context, const PingInterval& timer);
-  void expire(LockContext& context, const ReadTimeout& timer);
-  void expire(LockContext& context, const SessionDeadline& /*timer*/) { watch_clock(context); }
+  void handle(LockContext& context, NodeId from, const PingResponse& message);
+  void handle(LockContext& context, const PingInterval& timer);
+  void handle(LockContext& context, const ReadTimeout& timer);
+  void handle(LockContext& context, const SessionDeadline& /*timer*/) { watch_clock(context); }
   void rely_on(LockContext& context, Call answered);
   void look_at_clock(LockContext& context);
   void watch_clock(LockContext& context);
   void lose_locks(LockContext& context);
   void lose_session(LockContext& context);
   void stop_work(LockContext& context);
-
-  // Requests, and answers to requests that it never sends; timers of the ensemble.
-  template <typename Other>
-  void handle(LockContext& /*context*/, const Other& /*message*/) {}
-  template <typename Other>
-  void expire(LockContext& /*context*/, const Other& /*timer*/) {}
 
   // --- Requests ---
   void enter(LockContext& context, Phase next);

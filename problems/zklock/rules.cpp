@@ -1,3 +1,4 @@
+// The names of znodes, and the queue that they make. The decisions are in rules.hpp.
 #include "problems/zklock/rules.hpp"
 
 #include <fmt/format.h>
@@ -7,61 +8,6 @@
 #include <cstdint>
 
 namespace dsys::zklock {
-namespace {
-
-// A directory of its own for each lock: nobody else's children are mixed with its queue.
-std::string own_directory(const std::string& lock) {
-  return "/locks/" + lock;
-}
-
-// By the number alone: the names begin with guids, which have no order that means anything.
-bool by_number(const QueueName& left, const QueueName& right) {
-  return left.number < right.number;
-}
-
-bool is_write(const std::string& name) {
-  return name.find("-write-") != std::string::npos;
-}
-
-// The one just before; who only reads, the last before it that writes (section 3.7 of the recipe).
-std::optional<std::string> just_before(const Queue& queue, const std::string& own, LockKind kind) {
-  std::optional<std::string> blocker;
-  for (const QueueName& one : queue) {
-    if (one.name == own) return blocker;
-    if (kind != LockKind::read || is_write(one.name)) blocker = one.name;
-  }
-  return blocker;
-}
-
-// A creation that was asked for may have been done.
-bool was_asked_for(const std::string& guid) {
-  return !guid.empty();
-}
-
-// No server shows less than what the client has seen; but what has it seen without an answer?
-bool is_unseen(Zxid czxid) {
-  return czxid == 0;
-}
-
-bool is_another(SessionId session, SessionId answered) {
-  return session != 0 && answered != session;
-}
-
-bool is_connected(Link link) {
-  return link == Link::connected;
-}
-
-// It grows from owner to owner, also when the directory has been removed and created again.
-Zxid creation_zxid(const Place& place) {
-  return place.czxid;
-}
-
-// Not only higher ones: an owner asks more than once. Whoever shows none is not checked.
-bool is_not_lower(Zxid token, Zxid highest_token) {
-  return token == 0 || token >= highest_token;
-}
-
-}  // namespace
 
 std::string child_of(const std::string& directory, const std::string& name) {
   return directory == "/" ? "/" + name : directory + "/" + name;
@@ -103,16 +49,5 @@ Queue queue_of(const std::vector<std::string>& children, const Rules& rules) {
   std::sort(queue.begin(), queue.end(), rules.comes_before);
   return queue;
 }
-
-constinit const Rules reference_rules{.directory = own_directory,
-                                      .comes_before = by_number,
-                                      .blocker = just_before,
-                                      .must_search = was_asked_for,
-                                      .must_sync = is_unseen,
-                                      .must_remove = was_asked_for,
-                                      .has_ended = is_another,
-                                      .may_act = is_connected,
-                                      .fencing_token = creation_zxid,
-                                      .accepts = is_not_lower};
 
 }  // namespace dsys::zklock

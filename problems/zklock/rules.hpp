@@ -3,6 +3,7 @@
 // checked.
 #pragma once
 
+#include "common/core/rule.hpp"
 #include "problems/zklock/messages.hpp"
 
 #include <boost/describe.hpp>
@@ -67,32 +68,62 @@ struct QueueName {
 using Queue = std::vector<QueueName>;
 
 struct Rules {
-  // The directory of the lock's queue.
-  std::string (*directory)(const std::string& lock);
-  // The order of the queue.
-  bool (*comes_before)(const QueueName& left, const QueueName& right);
-  // The one in the queue that has to go before the client can own the lock; nobody: it owns it.
-  std::optional<std::string> (*blocker)(const Queue& queue, const std::string& own, LockKind kind);
-  // After a lost answer a client looks for its guid before it creates again.
-  bool (*must_search)(const std::string& guid);
-  // Before that it makes sure that the server knows of a creation that it has seen nothing of.
-  bool (*must_sync)(Zxid czxid);
+  // Each lock has a directory of its own: nobody else's children are mixed with its queue.
+  DSYS_RULE(std::string, directory, (const std::string& lock)) { return "/locks/" + lock; }
+
+  // The queue is ordered by the number alone: the names begin with guids, which have no order
+  // that means anything.
+  DSYS_RULE(bool, comes_before, (const QueueName& left, const QueueName& right)) {
+    return left.number < right.number;
+  }
+
+  // The one in the queue that has to go before the client can own the lock; nobody: it owns it. The
+  // one just before; who only reads, the last before it that writes (section 3.7 of the recipe).
+  DSYS_RULE(std::optional<std::string>, blocker,
+            (const Queue& queue, const std::string& own, LockKind kind)) {
+    std::optional<std::string> before;
+    for (const QueueName& one : queue) {
+      if (one.name == own) return before;
+      const bool writes = one.name.find("-write-") != std::string::npos;
+      if (kind != LockKind::read || writes) before = one.name;
+    }
+    return before;
+  }
+
+  // After a lost answer a client looks for its guid before it creates again. A creation that was
+  // asked for may have been done.
+  DSYS_RULE(bool, must_search, (const std::string& guid)) { return !guid.empty(); }
+
+  // Before that it makes sure that the server knows of a creation that it has seen nothing of. No
+  // server shows less than what the client has seen; but what has it seen without an answer?
+  DSYS_RULE(bool, must_sync, (Zxid czxid)) { return czxid == 0; }
+
   // Whoever gives up removes what it may have in the queue.
-  bool (*must_remove)(const std::string& guid);
+  DSYS_RULE(bool, must_remove, (const std::string& guid)) { return !guid.empty(); }
+
   // A lost connection is not a lost session: the ensemble says whether it has ended.
-  bool (*has_ended)(SessionId session, SessionId answered);
+  DSYS_RULE(bool, has_ended, (SessionId session, SessionId answered)) {
+    return session != 0 && answered != session;
+  }
+
   // Whoever is disconnected, or has not seen its znode since, does nothing under the lock.
-  bool (*may_act)(Link link);
-  // What the resource is shown, of all that is known of the znode.
-  Zxid (*fencing_token)(const Place& place);
-  // The resource serves a request that shows this token.
-  bool (*accepts)(Zxid token, Zxid highest_token);
+  DSYS_RULE(bool, may_act, (Link link)) { return link == Link::connected; }
+
+  // What the resource is shown, of all that is known of the znode. It grows from owner to owner,
+  // also when the directory has been removed and created again.
+  DSYS_RULE(Zxid, fencing_token, (const Place& place)) { return place.czxid; }
+
+  // The resource serves a request that shows this token. Not only higher ones: an owner asks more
+  // than once. Whoever shows none is not checked.
+  DSYS_RULE(bool, accepts, (Zxid token, Zxid highest_token)) {
+    return token == 0 || token >= highest_token;
+  }
 };
 BOOST_DESCRIBE_STRUCT(Rules, (),
                       (directory, comes_before, blocker, must_search, must_sync, must_remove,
                        has_ended, may_act, fencing_token, accepts))
 
-extern const Rules reference_rules;
+inline constexpr Rules reference_rules{};
 
 std::string child_of(const std::string& directory, const std::string& name);
 std::string name_of_path(const std::string& path);

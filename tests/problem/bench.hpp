@@ -22,10 +22,10 @@ class Bench {
     act([&](Context<P>& context) { node.on_start(context, disk); });
   }
   void deliver(NodeId from, const typename P::Message& message) {
-    act([&](Context<P>& context) { node.on_message(context, from, message); });
+    act([&](Context<P>& context) { wake(node, context, from, message); });
   }
   void expire(const typename P::Timer& timer) {
-    act([&](Context<P>& context) { node.on_timer(context, timer); });
+    act([&](Context<P>& context) { wake(node, context, timer); });
   }
 
   // The first message of that type among the effects of the last act.

@@ -16,23 +16,21 @@ void Database::on_start(CacheContext& context, std::span<const Record> /*disk*/)
   if (log_delay > Duration{}) context.set_timer(LogInterval{}, log_interval);
 }
 
-void Database::on_message(CacheContext& context, NodeId from, const Message& message) {
-  if (const auto* const load = message.as<Load>()) {
-    const Duration behind = load->replica ? replica_lag : lag;
-    const Row row = row_at(load->key, context.now() - behind);
-    const Loaded answer{load->call, load->key, row};
-    if (load_time == Duration{}) {
-      context.send(from, answer);
-    } else {
-      context.set_timer(LoadEnd{from, answer}, load_time);
-    }
-  } else if (const auto* const write = message.as<Store>()) {
-    store(context, from, *write);
-  } else if (const auto* const done = message.as<Invalidated>()) {
-    std::erase_if(changes, [&](const Change& one) {
-      return one.cache == from && one.key == done->key && one.version <= done->version;
-    });
+void Database::handle(CacheContext& context, NodeId from, const Load& message) {
+  const Duration behind = message.replica ? replica_lag : lag;
+  const Row row = row_at(message.key, context.now() - behind);
+  const Loaded answer{message.call, message.key, row};
+  if (load_time == Duration{}) {
+    context.send(from, answer);
+  } else {
+    context.set_timer(LoadEnd{from, answer}, load_time);
   }
+}
+
+void Database::handle(CacheContext& /*context*/, NodeId from, const Invalidated& message) {
+  std::erase_if(changes, [&](const Change& one) {
+    return one.cache == from && one.key == message.key && one.version <= message.version;
+  });
 }
 
 Row Database::row_at(const std::string& key, Time time) const {
@@ -43,7 +41,7 @@ Row Database::row_at(const std::string& key, Time time) const {
   return later == found->second.begin() ? Row{} : std::prev(later)->row;
 }
 
-void Database::store(CacheContext& context, NodeId from, const Store& message) {
+void Database::handle(CacheContext& context, NodeId from, const Store& message) {
   const auto [stored, is_new] = stores.try_emplace({from, message.call});
   if (is_new) {
     const Row row{row_at(message.key, context.now()).version + 1, message.exists};
@@ -57,10 +55,11 @@ void Database::store(CacheContext& context, NodeId from, const Store& message) {
   context.send(from, stored->second);
 }
 
-void Database::on_timer(CacheContext& context, const Timer& timer) {
-  if (const auto* const end = timer.as<LoadEnd>()) {
-    return context.send(end->application, end->loaded);
-  }
+void Database::handle(CacheContext& context, const LoadEnd& timer) {
+  context.send(timer.application, timer.loaded);
+}
+
+void Database::handle(CacheContext& context, const LogInterval& /*timer*/) {
   for (const Change& one : changes) {
     if (one.due <= context.now()) context.send(one.cache, Invalidate{one.key, one.version});
   }

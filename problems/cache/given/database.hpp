@@ -2,6 +2,7 @@
 // can.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/cache/messages.hpp"
 
 #include <cstdint>
@@ -32,8 +33,6 @@ DSYS_DESCRIBE(Commit, at, row)
 // It never crashes.
 struct Database {
   using Record = CacheProtocol::Record;
-  using Message = CacheProtocol::Message;
-  using Timer = CacheProtocol::Timer;
 
   // --- Given at the start ---
   std::vector<NodeId> caches{};  // that its log tells
@@ -49,12 +48,16 @@ struct Database {
   std::map<std::pair<NodeId, Call>, Stored> stores{};
   std::vector<Change> changes{};
 
+  using Messages = Handled<Load, Invalidated, Store>;
+  using Timers = Handled<LoadEnd, LogInterval>;
   void on_start(CacheContext& context, std::span<const Record> disk);
-  void on_timer(CacheContext& context, const Timer& timer);
-  void on_message(CacheContext& context, NodeId from, const Message& message);
+  void handle(CacheContext& context, NodeId from, const Load& message);
+  void handle(CacheContext& context, NodeId from, const Invalidated& message);
+  void handle(CacheContext& context, const LoadEnd& timer);
+  void handle(CacheContext& context, const LogInterval& timer);
+  void handle(CacheContext& context, NodeId from, const Store& message);
 
   Row row_at(const std::string& key, Time time) const;
-  void store(CacheContext& context, NodeId from, const Store& message);
 };
 DSYS_DESCRIBE(Database, caches, rows, load_time, lag, replica_lag, log_delay, log_interval, commits,
               stores, changes)

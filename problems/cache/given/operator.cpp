@@ -6,12 +6,14 @@ void Operator::on_start(CacheContext& context, std::span<const Record> /*disk*/)
   wait_for_next(context);
 }
 
-void Operator::on_timer(CacheContext& context, const Timer& timer) {
-  if (timer.is<NextList>()) {
-    context.note("{}", lists[told].note);
-    ++told;
-    wait_for_next(context);
-  }
+void Operator::handle(CacheContext& context, const NextList& /*timer*/) {
+  context.note("{}", lists[told].note);
+  ++told;
+  wait_for_next(context);
+  handle(context, Reminder{});
+}
+
+void Operator::handle(CacheContext& context, const Reminder& /*timer*/) {
   for (const NodeId application : applications) {
     context.send(application, SetCaches{told, lists[told - 1].caches});
   }

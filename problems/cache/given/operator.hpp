@@ -1,6 +1,7 @@
 // The operator: it tells the applications which caches there are.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/cache/messages.hpp"
 
 #include <cstddef>
@@ -20,8 +21,6 @@ DSYS_DESCRIBE(NewList, after, caches, note)
 // Tells each list again and again: whoever restarts knows only the one that it began with.
 struct Operator {
   using Record = CacheProtocol::Record;
-  using Message = CacheProtocol::Message;
-  using Timer = CacheProtocol::Timer;
 
   // --- Given at the start ---
   std::vector<NodeId> applications{};
@@ -31,9 +30,11 @@ struct Operator {
   // --- Its memory ---
   std::size_t told = 0;  // so many lists
 
+  using Messages = Handled<>;
+  using Timers = Handled<NextList, Reminder>;
   void on_start(CacheContext& context, std::span<const Record> disk);
-  void on_timer(CacheContext& context, const Timer& timer);
-  void on_message(CacheContext&, NodeId, const Message&) {}
+  void handle(CacheContext& context, const NextList& timer);
+  void handle(CacheContext& context, const Reminder& timer);
 
   void wait_for_next(CacheContext& context) const;
 };

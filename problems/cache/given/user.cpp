@@ -19,7 +19,7 @@ void User::wait_for_next(CacheContext& context) {
   }
 }
 
-void User::on_timer(CacheContext& context, const Timer& /*timer*/) {
+void User::handle(CacheContext& context, const NextRequest& /*timer*/) {
   if (done < wishes.size()) {
     const Wish& wish = wishes[done++];
     ask(context, wish.key, wish.kind);
@@ -44,27 +44,27 @@ void User::ask(CacheContext& context, const std::string& key, Wish::Kind kind) {
   number += stride;
 }
 
-void User::on_message(CacheContext& context, NodeId /*from*/, const Message& message) {
-  if (const auto* const read = message.as<ReadReply>()) {
-    const auto key = asked.extract(read->request);
-    if (key.empty()) return;
-    if (read->status == Status::busy) {
-      if (++turned_away == 1) context.note("is turned away: the database is busy");
-      return;
-    }
-    const std::uint32_t before = std::exchange(turned_away, 0);
-    if (before > 0) context.note("is served again, after {} requests", before);
-    if (!tells) return;
-    if (read->row.exists) {
-      context.note("reads {}: version {}", key.mapped(), read->row.version);
-    } else {
-      context.note("reads {}: there is none", key.mapped());
-    }
-  } else if (const auto* const write = message.as<WriteReply>()) {
-    const auto key = asked.extract(write->request);
-    if (tells && !key.empty())
-      context.note("has written version {} of {}", write->version, key.mapped());
+void User::handle(CacheContext& context, NodeId /*from*/, const ReadReply& message) {
+  const auto key = asked.extract(message.request);
+  if (key.empty()) return;
+  if (message.status == Status::busy) {
+    if (++turned_away == 1) context.note("is turned away: the database is busy");
+    return;
   }
+  const std::uint32_t before = std::exchange(turned_away, 0);
+  if (before > 0) context.note("is served again, after {} requests", before);
+  if (!tells) return;
+  if (message.row.exists) {
+    context.note("reads {}: version {}", key.mapped(), message.row.version);
+  } else {
+    context.note("reads {}: there is none", key.mapped());
+  }
+}
+
+void User::handle(CacheContext& context, NodeId /*from*/, const WriteReply& message) {
+  const auto key = asked.extract(message.request);
+  if (tells && !key.empty())
+    context.note("has written version {} of {}", message.version, key.mapped());
 }
 
 }  // namespace dsys::cache

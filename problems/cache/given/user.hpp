@@ -1,6 +1,7 @@
 // A user: it reads and writes through one application, at its own pace.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/cache/messages.hpp"
 
 #include <cstddef>
@@ -34,8 +35,6 @@ DSYS_DESCRIBE(Habit, requests, pause, keys, write_percent, hot_percent)
 // A user never crashes, and asks for nothing twice.
 struct User {
   using Record = CacheProtocol::Record;
-  using Message = CacheProtocol::Message;
-  using Timer = CacheProtocol::Timer;
 
   // --- Given at the start ---
   std::vector<Given> given{};  // to all nodes; only the first user tells it
@@ -51,9 +50,12 @@ struct User {
   std::map<RequestNumber, std::string> asked{};  // keys
   std::uint32_t turned_away = 0;                 // since the last good answer
 
+  using Messages = Handled<ReadReply, WriteReply>;
+  using Timers = Handled<NextRequest>;
   void on_start(CacheContext& context, std::span<const Record> disk);
-  void on_timer(CacheContext& context, const Timer& timer);
-  void on_message(CacheContext& context, NodeId from, const Message& message);
+  void handle(CacheContext& context, const NextRequest& timer);
+  void handle(CacheContext& context, NodeId from, const ReadReply& message);
+  void handle(CacheContext& context, NodeId from, const WriteReply& message);
 
   void wait_for_next(CacheContext& context);
   void ask(CacheContext& context, const std::string& key, Wish::Kind kind);

@@ -12,7 +12,7 @@ void HandingApplication::on_start(CacheContext& context, std::span<const Record>
 }
 
 void HandingApplication::on_timer(CacheContext& context, const Timer& timer) {
-  application.on_timer(context, timer);
+  give(application, context, timer);
   hand_over(context);
 }
 
@@ -20,7 +20,7 @@ void HandingApplication::on_message(CacheContext& context, NodeId from, const Me
   const auto* const stored = message.as<Stored>();
   const bool is_told = stored != nullptr && from != application.config.database;
   if (!is_told) {
-    application.on_message(context, from, message);
+    give(application, context, from, message);
     return hand_over(context);
   }
   // The cache has the row already: there is nothing to invalidate.
@@ -49,21 +49,17 @@ void WritingCache::on_start(CacheContext& context, std::span<const Record> disk)
   context.set_timer(LogInterval{}, flush_interval);
 }
 
-void WritingCache::on_timer(CacheContext& context, const Timer& timer) {
-  if (!timer.is<LogInterval>()) return cache.on_timer(context, timer);
+void WritingCache::handle(CacheContext& context, const LogInterval& timer) {
   for (const Owed& one : owed) context.send(cache.config.database, one.store);
   context.set_timer(timer, flush_interval);
 }
 
-void WritingCache::on_message(CacheContext& context, NodeId from, const Message& message) {
-  if (const auto* const store = message.as<Store>()) return write(context, from, *store);
-  const auto* const stored = message.as<Stored>();
-  if (stored == nullptr) return cache.on_message(context, from, message);
-  const auto one = find(stored->call);
+void WritingCache::handle(CacheContext& context, NodeId /*from*/, const Stored& message) {
+  const auto one = find(message.call);
   if (one == owed.end()) return;
   if (one->told == 0) {
-    keep(context, one->store, stored->version);
-    context.send(one->application, *stored);
+    keep(context, one->store, message.version);
+    context.send(one->application, message);
   }
   owed.erase(one);
 }
@@ -73,7 +69,7 @@ std::vector<Owed>::iterator WritingCache::find(Call call) {
                       [call](const Owed& one) { return one.store.call == call; });
 }
 
-void WritingCache::write(CacheContext& context, NodeId from, const Store& store) {
+void WritingCache::handle(CacheContext& context, NodeId from, const Store& store) {
   auto one = find(store.call);
   if (one == owed.end()) {
     one = owed.insert(owed.end(), {from, store});

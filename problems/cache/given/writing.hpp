@@ -2,6 +2,7 @@
 // has the row at once. Behind it: the cache confirms a write, and passes it on a little later.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/cache/node.hpp"
 
 #include <map>
@@ -37,8 +38,6 @@ DSYS_DESCRIBE(Owed, application, store, told)
 // A cache that writes into the database. All of it is in memory.
 struct WritingCache {
   using Record = CacheProtocol::Record;
-  using Message = CacheProtocol::Message;
-  using Timer = CacheProtocol::Timer;
 
   // --- Given at the start ---
   CacheServer cache;
@@ -47,13 +46,27 @@ struct WritingCache {
 
   std::vector<Owed> owed{};  // in their order
 
+  using Messages = Handled<Stored, Store, Get, Fill, Invalidate>;
+  using Timers = Handled<LogInterval, Sweep>;
   void on_start(CacheContext& context, std::span<const Record> disk);
-  void on_timer(CacheContext& context, const Timer& timer);
-  void on_message(CacheContext& context, NodeId from, const Message& message);
+  void handle(CacheContext& context, const LogInterval& timer);
+  void handle(CacheContext& context, NodeId from, const Stored& message);
+  void handle(CacheContext& context, NodeId from, const Store& store);
 
   std::vector<Owed>::iterator find(Call call);
-  void write(CacheContext& context, NodeId from, const Store& store);
   void keep(CacheContext& context, const Store& store, Version version);
+
+  // --- As any cache ---
+  void handle(CacheContext& context, NodeId from, const Get& message) {
+    cache.handle(context, from, message);
+  }
+  void handle(CacheContext& context, NodeId from, const Fill& message) {
+    cache.handle(context, from, message);
+  }
+  void handle(CacheContext& context, NodeId from, const Invalidate& message) {
+    cache.handle(context, from, message);
+  }
+  void handle(CacheContext& context, const Sweep& timer) { cache.handle(context, timer); }
 };
 DSYS_DESCRIBE(WritingCache, cache, is_behind, flush_interval, owed)
 

@@ -2,6 +2,7 @@
 // what it has seen.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/cap/messages.hpp"
 
 #include <cstdint>
@@ -24,8 +25,6 @@ DSYS_DESCRIBE(Wish, replica, action, key, value, from)
 // it. A client never crashes.
 struct Client {
   using Record = StoreProtocol::Record;
-  using Message = StoreProtocol::Message;
-  using Timer = StoreProtocol::Timer;
 
   // --- Given at the start ---
   Mode mode{};
@@ -47,9 +46,12 @@ struct Client {
   std::vector<Number> mine;  // what it has added to the cart
   std::uint32_t looked = 0;  // at so many keys, in the end
 
+  using Messages = Handled<Reply>;
+  using Timers = Handled<NextRequest, GiveUp>;
   void on_start(StoreContext& context, std::span<const Record> disk);
-  void on_timer(StoreContext& context, const Timer& timer);
-  void on_message(StoreContext& context, NodeId from, const Message& message);
+  void handle(StoreContext& context, const NextRequest& timer);
+  void handle(StoreContext& context, const GiveUp& timer);
+  void handle(StoreContext& context, NodeId from, const Reply& message);
 
   void go_on(StoreContext& context);
   void ask(StoreContext& context, const Wish& wish);

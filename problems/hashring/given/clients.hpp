@@ -1,6 +1,7 @@
 // The clients: a driver with a list of questions, and a writer that goes by a view of the ring.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/hashring/messages.hpp"
 #include "problems/hashring/properties/seen.hpp"
 
@@ -53,17 +54,21 @@ struct Driver {
   std::vector<Placed> placed;  // the latest answers, a large one for each node and keys
   std::map<std::string, std::uint64_t> assigned;  // requests to each node of the ring
 
+  using Messages = Handled<OwnersReply, PointsReply, ReplicasReply, AssignReply>;
+  using Timers = Handled<NextQuestion, AnswerTimeout>;
   void on_start(RingContext& context, std::span<const RingProtocol::Record> disk);
-  void on_timer(RingContext& context, const RingProtocol::Timer& timer);
   void on_message(RingContext& context, NodeId from, const RingProtocol::Message& message);
+  void handle(RingContext& context, const NextQuestion& timer);
+  void handle(RingContext& context, const AnswerTimeout& /*timer*/) const { ask(context); }
 
+  void ask(RingContext& context) const;
   void wait_for_next(RingContext& context);
 
   // --- What it tells a reader; other answers tell nothing ---
-  void tell(RingContext& context, NodeId from, const OwnersReply& reply);
-  void tell(RingContext& context, NodeId from, const PointsReply& reply) const;
-  void tell(RingContext& context, NodeId from, const ReplicasReply& reply) const;
-  void tell(RingContext& context, NodeId from, const AssignReply& reply);
+  void handle(RingContext& context, NodeId from, const OwnersReply& reply);
+  void handle(RingContext& context, NodeId from, const PointsReply& reply) const;
+  void handle(RingContext& context, NodeId from, const ReplicasReply& reply) const;
+  void handle(RingContext& context, NodeId from, const AssignReply& reply);
 };
 DSYS_DESCRIBE(Driver, given, plan, answer_timeout, questions, next, names, placed, assigned)
 
@@ -88,13 +93,18 @@ struct Writer {
   std::optional<Put> outstanding;
   std::uint32_t written = 0;
 
+  using Messages = Handled<OwnersReply, PutReply>;
+  using Timers = Handled<NextQuestion, AnswerTimeout>;
   void on_start(RingContext& context, std::span<const RingProtocol::Record> disk);
-  void on_timer(RingContext& context, const RingProtocol::Timer& timer);
   void on_message(RingContext& context, NodeId from, const RingProtocol::Message& message);
 
+  void handle(RingContext& context, const NextQuestion& /*timer*/) { go_on(context); }
+  void handle(RingContext& context, const AnswerTimeout& /*timer*/) { go_on(context); }
+  void handle(RingContext& context, NodeId from, const OwnersReply& reply);
+  void handle(RingContext& context, NodeId from, const PutReply& reply);
+
+  void go_on(RingContext& context);
   void send(RingContext& context, NodeId to, RingProtocol::Message message);
-  void take(RingContext& context, const OwnersReply& reply);
-  void take(RingContext& context, NodeId from, const PutReply& reply);
   NodeId owner_of(const std::string& key) const;
 };
 DSYS_DESCRIBE(Writer, informant, keys, puts, starts_after, renewed_after, pause, answer_timeout,

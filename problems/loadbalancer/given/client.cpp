@@ -9,7 +9,7 @@ void Client::on_start(BalancerContext& context, std::span<const Record> /*disk*/
   context.set_timer(NextRequest{}, first_after);
 }
 
-void Client::on_timer(BalancerContext& context, const Timer& /*timer*/) {
+void Client::handle(BalancerContext& context, const NextRequest& /*timer*/) {
   if (moments == 0) return;
   for (const Given& one : given) {
     for (std::uint32_t i = 0; i < requests_each; ++i) {
@@ -22,17 +22,15 @@ void Client::on_timer(BalancerContext& context, const Timer& /*timer*/) {
   context.set_timer(NextRequest{}, is_random ? context.random().exponential(pause) : pause);
 }
 
-void Client::on_message(BalancerContext& context, NodeId /*from*/, const Message& message) {
-  const auto* const response = message.as<Response>();
-  if (response == nullptr) return;
-  if (response->status == Status::ok) {
+void Client::handle(BalancerContext& context, NodeId /*from*/, const Response& message) {
+  if (message.status == Status::ok) {
     const std::uint32_t before = std::exchange(errors, 0);
     if (before > 0) {
       context.note("has an answer again, after {} error{}", before, before == 1 ? "" : "s");
     }
   } else if (++errors == 1) {
-    context.note("has an error: request {} {}", response->request,
-                 response->status == Status::failed ? "failed" : "finds no backend");
+    context.note("has an error: request {} {}", message.request,
+                 message.status == Status::failed ? "failed" : "finds no backend");
   }
 }
 

@@ -1,6 +1,7 @@
 // A client: it sends requests at its own pace, whether or not the ones before are answered.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/loadbalancer/messages.hpp"
 
 #include <cstdint>
@@ -12,8 +13,6 @@ namespace dsys::loadbalancer {
 // A client never crashes, and asks for nothing twice.
 struct Client {
   using Record = BalancerProtocol::Record;
-  using Message = BalancerProtocol::Message;
-  using Timer = BalancerProtocol::Timer;
 
   // --- Given at the start ---
   std::vector<Given> given;         // to the balancers: each gets a request at each moment
@@ -29,9 +28,11 @@ struct Client {
   // --- Its memory ---
   std::uint32_t errors = 0;  // since the last answer that was fine
 
+  using Messages = Handled<Response>;
+  using Timers = Handled<NextRequest>;
   void on_start(BalancerContext& context, std::span<const Record> disk);
-  void on_timer(BalancerContext& context, const Timer& timer);
-  void on_message(BalancerContext& context, NodeId from, const Message& message);
+  void handle(BalancerContext& context, const NextRequest& timer);
+  void handle(BalancerContext& context, NodeId from, const Response& message);
 };
 DSYS_DESCRIBE(Client, given, moments, requests_each, first_after, pause, is_random, number, stride,
               tells, errors)

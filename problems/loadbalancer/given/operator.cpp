@@ -6,12 +6,14 @@ void Operator::on_start(BalancerContext& context, std::span<const Record> /*disk
   wait_for_next(context);
 }
 
-void Operator::on_timer(BalancerContext& context, const Timer& timer) {
-  if (timer.is<NextList>()) {
-    context.note("{}", lists[told].note);
-    ++told;
-    wait_for_next(context);
-  }
+void Operator::handle(BalancerContext& context, const NextList& /*timer*/) {
+  context.note("{}", lists[told].note);
+  ++told;
+  wait_for_next(context);
+  handle(context, Reminder{});
+}
+
+void Operator::handle(BalancerContext& context, const Reminder& /*timer*/) {
   for (const NodeId balancer : balancers) {
     context.send(balancer, SetBackends{told, lists[told - 1].backends});
   }

@@ -1,6 +1,7 @@
 // The operator: it tells the balancers which backends there are.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/loadbalancer/messages.hpp"
 
 #include <cstddef>
@@ -20,8 +21,6 @@ DSYS_DESCRIBE(NewList, after, backends, note)
 // Tells each list again and again: whoever restarts knows only the one that it began with.
 struct Operator {
   using Record = BalancerProtocol::Record;
-  using Message = BalancerProtocol::Message;
-  using Timer = BalancerProtocol::Timer;
 
   // --- Given at the start ---
   std::vector<NodeId> balancers;
@@ -31,9 +30,11 @@ struct Operator {
   // --- Its memory ---
   std::size_t told = 0;  // so many lists
 
+  using Messages = Handled<>;
+  using Timers = Handled<NextList, Reminder>;
   void on_start(BalancerContext& context, std::span<const Record> disk);
-  void on_timer(BalancerContext& context, const Timer& timer);
-  void on_message(BalancerContext&, NodeId, const Message&) {}
+  void handle(BalancerContext& context, const NextList& timer);
+  void handle(BalancerContext& context, const Reminder& timer);
 
   void wait_for_next(BalancerContext& context) const;
 };

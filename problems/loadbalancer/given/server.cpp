@@ -9,25 +9,21 @@ void Server::on_start(BalancerContext& context, std::span<const Record> /*disk*/
   if (tallies_after > context.now()) context.set_timer(Tally{}, tallies_after - context.now());
 }
 
-void Server::on_message(BalancerContext& context, NodeId from, const Message& message) {
-  if (const auto* const probe = message.as<Probe>()) {
-    context.send(from, ProbeReply{probe->probe, waiting});
-  } else if (const auto* const call = message.as<Call>()) {
-    begin(context, from, *call);
-  }
+void Server::handle(BalancerContext& context, NodeId from, const Probe& message) {
+  context.send(from, ProbeReply{message.probe, waiting});
 }
 
-void Server::on_timer(BalancerContext& context, const Timer& timer) {
-  if (timer.is<Tally>()) {
-    context.note("has served {} requests, and had {} at once at most", served, most);
-  } else if (const auto* const end = timer.as<ServiceEnd>()) {
-    --waiting;
-    ++served;
-    context.send(end->balancer, CallReply{end->call.request, end->call.attempt, Status::ok});
-  }
+void Server::handle(BalancerContext& context, const Tally& /*timer*/) {
+  context.note("has served {} requests, and had {} at once at most", served, most);
 }
 
-void Server::begin(BalancerContext& context, NodeId balancer, const Call& call) {
+void Server::handle(BalancerContext& context, const ServiceEnd& timer) {
+  --waiting;
+  ++served;
+  context.send(timer.balancer, CallReply{timer.call.request, timer.call.attempt, Status::ok});
+}
+
+void Server::handle(BalancerContext& context, NodeId balancer, const Call& call) {
   const Time now = context.now();
   const Spell spell = spell_at(now);
   if (spell.fails) {

@@ -1,6 +1,7 @@
 // A backend: it serves requests in the order in which they come.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/loadbalancer/messages.hpp"
 
 #include <cstdint>
@@ -20,8 +21,6 @@ DSYS_DESCRIBE(Spell, from, until, fails, slowness)
 
 struct Server {
   using Record = BalancerProtocol::Record;
-  using Message = BalancerProtocol::Message;
-  using Timer = BalancerProtocol::Timer;
 
   // --- Given at the start ---
   Duration service = 4ms;     // of one request
@@ -37,11 +36,14 @@ struct Server {
   std::uint32_t waiting = 0;  // requests that it has, those that it serves included
   std::uint32_t most = 0;     // at once
 
+  using Messages = Handled<Probe, Call>;
+  using Timers = Handled<Tally, ServiceEnd>;
   void on_start(BalancerContext& context, std::span<const Record> disk);
-  void on_timer(BalancerContext& context, const Timer& timer);
-  void on_message(BalancerContext& context, NodeId from, const Message& message);
+  void handle(BalancerContext& context, NodeId from, const Probe& message);
+  void handle(BalancerContext& context, const Tally& timer);
+  void handle(BalancerContext& context, const ServiceEnd& timer);
+  void handle(BalancerContext& context, NodeId balancer, const Call& call);
 
-  void begin(BalancerContext& context, NodeId balancer, const Call& call);
   Spell spell_at(Time now) const;
 };
 DSYS_DESCRIBE(Server, service, is_random, workers, spells, tallies_after, tells, busy_until, served,

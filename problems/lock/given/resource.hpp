@@ -2,6 +2,7 @@
 // request, reads included, and refuses those that are lower than the highest it has served.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/lock/messages.hpp"
 #include "problems/lock/rules.hpp"
 
@@ -27,17 +28,11 @@ struct Resource {
   Revision highest_token = 0;
   std::map<NodeId, LatestWrite> writes;
 
+  using Messages = Handled<ReadRequest, WriteRequest>;
+  using Timers = Handled<>;
   void on_start(LockContext& context, std::span<const LockProtocol::Record> disk);
-  void on_timer(LockContext& /*context*/, const LockProtocol::Timer& /*timer*/) {}  // sets none
-  void on_message(LockContext& context, NodeId from, const LockProtocol::Message& message) {
-    message.visit([&](const auto& received) { handle(context, from, received); });
-  }
-
   void handle(LockContext& context, NodeId from, const ReadRequest& message);
   void handle(LockContext& context, NodeId from, const WriteRequest& message);
-  // Whatever else arrives is not for a resource.
-  template <typename Other>
-  void handle(LockContext& /*context*/, NodeId /*from*/, const Other& /*message*/) {}
 
   bool admits(LockContext& context, const Refused& request);  // tells of it if it does not
   void learn(LockContext& context, Revision token);

@@ -55,7 +55,7 @@ bool sorts_before(SortTarget target, const KeyValue& left, const KeyValue& right
 
 }  // namespace
 
-// --- The three entries ---
+// --- It starts, and time passes ---
 
 void Store::on_start(LockContext& context, std::span<const LockProtocol::Record> disk) {
   for (const auto& record : disk) {
@@ -83,13 +83,12 @@ void Store::on_start(LockContext& context, std::span<const LockProtocol::Record>
   for (const auto& [id, lease] : leases) context.set_timer(LeaseExpiry{id}, lease.ttl * 1s);
 }
 
-void Store::on_timer(LockContext& context, const LockProtocol::Timer& timer) {
-  const auto* const expiry = timer.as<LeaseExpiry>();
-  if (expiry == nullptr || !leases.contains(expiry->id)) return;
-  const Lease lease = leases[expiry->id];
+void Store::handle(LockContext& context, const LeaseExpiry& timer) {
+  if (!leases.contains(timer.id)) return;
+  const Lease lease = leases[timer.id];
   context.note("the lease of {} expires: nothing was heard of it for {}s", lease.client, lease.ttl);
   Change change = begin_change(NodeId{}, Cause::expired);
-  end_lease(context, expiry->id, change);
+  end_lease(context, timer.id, change);
   finish_change(context, change);
 }
 

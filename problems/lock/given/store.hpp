@@ -11,6 +11,7 @@
 //      so, and a search may let it ring early.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/lock/messages.hpp"
 #include "problems/lock/rules.hpp"
 
@@ -64,12 +65,13 @@ struct Store {
   std::vector<Watch> watches;
   std::uint64_t leases_granted = 0;
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<LeaseGrantRequest, LeaseKeepAliveRequest, LeaseRevokeRequest,
+                           RangeRequest, PutRequest, DeleteRangeRequest, TxnRequest,
+                           WatchCreateRequest, WatchCancelRequest, CompactionRequest>;
+  using Timers = Handled<LeaseExpiry>;
   void on_start(LockContext& context, std::span<const LockProtocol::Record> disk);
-  void on_timer(LockContext& context, const LockProtocol::Timer& timer);
-  void on_message(LockContext& context, NodeId from, const LockProtocol::Message& message) {
-    message.visit([&](const auto& received) { handle(context, from, received); });
-  }
+  void handle(LockContext& context, const LeaseExpiry& timer);
 
   // --- Leases ---
   void handle(LockContext& context, NodeId from, const LeaseGrantRequest& message);
@@ -86,10 +88,6 @@ struct Store {
   void handle(LockContext& context, NodeId from, const WatchCreateRequest& message);
   void handle(LockContext& context, NodeId from, const WatchCancelRequest& message);
   void handle(LockContext& context, NodeId from, const CompactionRequest& message);
-
-  // Whatever else arrives is not for a store.
-  template <typename Other>
-  void handle(LockContext& /*context*/, NodeId /*from*/, const Other& /*message*/) {}
 
   // --- Changes ---
   Change begin_change(NodeId client, Cause cause) const;

@@ -11,7 +11,7 @@ void Client::on_start(QueueContext& context, Disk /*disk*/) {
   if (records > 0) context.set_timer(NextPublish{}, begins_after);
 }
 
-void Client::on_timer(QueueContext& context, const Timer& /*timer*/) {
+void Client::handle(QueueContext& context, const NextPublish& /*timer*/) {
   for (std::uint32_t i = 0; i < burst && records > 0; ++i, --records) {
     context.send(producer, Publish{number, fmt::format("k{}", 1 + context.random().below(keys))});
     number += stride;
@@ -19,15 +19,13 @@ void Client::on_timer(QueueContext& context, const Timer& /*timer*/) {
   if (records > 0) context.set_timer(NextPublish{}, context.random().exponential(pause));
 }
 
-void Client::on_message(QueueContext& context, NodeId /*from*/, const Message& message) {
-  const auto* const answer = message.as<Published>();
-  if (answer == nullptr) return;
-  if (answer->status == Status::ok) {
+void Client::handle(QueueContext& context, NodeId /*from*/, const Published& message) {
+  if (message.status == Status::ok) {
     const std::uint32_t before = std::exchange(refused, 0);
     if (before > 0) context.note("can publish again, after {} refusals", before);
   } else if (++refused == 1) {
     context.note("is refused by {}: {}", producer,
-                 answer->status == Status::full ? "it has too much to do" : "it was replaced");
+                 message.status == Status::full ? "it has too much to do" : "it was replaced");
   }
 }
 

@@ -1,6 +1,7 @@
 // A client: it has something to publish, and a producer that does it.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>
@@ -14,8 +15,6 @@ namespace dsys::queue {
 // A client never crashes, and publishes nothing twice.
 struct Client {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   std::vector<Given> given{};  // to all nodes; only the first client tells it
@@ -31,9 +30,11 @@ struct Client {
   // --- Its memory ---
   std::uint32_t refused = 0;  // since the last one that was stored
 
+  using Messages = Handled<Published>;
+  using Timers = Handled<NextPublish>;
   void on_start(QueueContext& context, Disk disk);
-  void on_timer(QueueContext& context, const Timer& timer);
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  void handle(QueueContext& context, const NextPublish& timer);
+  void handle(QueueContext& context, NodeId from, const Published& message);
 };
 DSYS_DESCRIBE(Client, given, producer, records, begins_after, pause, burst, keys, number, stride,
               refused)

@@ -23,7 +23,7 @@ void Controller::add_partitions(QueueContext& context) {
   }
 }
 
-void Controller::on_timer(QueueContext& context, const Timer& /*timer*/) {
+void Controller::handle(QueueContext& context, const ReviewInterval& /*timer*/) {
   for (const NodeId broker : brokers) {
     const BrokerLife& one = lives.at(broker);
     if (one.is_up && context.now() - one.heard_at >= broker_timeout) lose(context, broker);
@@ -40,20 +40,18 @@ void Controller::on_timer(QueueContext& context, const Timer& /*timer*/) {
   context.set_timer(ReviewInterval{}, review_interval);
 }
 
-void Controller::on_message(QueueContext& context, NodeId from, const Message& message) {
-  if (const auto* const heartbeat = message.as<BrokerHeartbeat>()) {
-    hear(context, from, heartbeat->life);
-  } else if (const auto* const wish = message.as<AlterIsr>()) {
-    PartitionState& state = states.at(wish->partition);
-    if (state.epoch != wish->epoch || state.leader != from)
-      return;  // that was decided on old facts
-    const PartitionState before = state;
-    state.isr = wish->isr;
-    change(context, state, before);
-    tell_brokers(context);
-  } else if (const auto* const producer = message.as<InitProducer>()) {
-    name_producer(context, from, *producer);
-  }
+void Controller::handle(QueueContext& context, NodeId from, const BrokerHeartbeat& message) {
+  hear(context, from, message.life);
+}
+
+void Controller::handle(QueueContext& context, NodeId from, const AlterIsr& message) {
+  PartitionState& state = states.at(message.partition);
+  if (state.epoch != message.epoch || state.leader != from)
+    return;  // that was decided on old facts
+  const PartitionState before = state;
+  state.isr = message.isr;
+  change(context, state, before);
+  tell_brokers(context);
 }
 
 // --- Brokers come and go ---
@@ -146,7 +144,7 @@ void Controller::tell_listeners(QueueContext& context) const {
 }
 
 // Whoever asks again gets the same; a new life gets a new epoch.
-void Controller::name_producer(QueueContext& context, NodeId from, const InitProducer& message) {
+void Controller::handle(QueueContext& context, NodeId from, const InitProducer& message) {
   const auto known = std::find_if(producers.begin(), producers.end(),
                                   [&](const Instances& one) { return one.name == message.name; });
   const auto place = known - producers.begin();

@@ -2,6 +2,7 @@
 // numbers. It stands for a group of servers that agree with each other, and never crashes.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>
@@ -30,8 +31,6 @@ DSYS_DESCRIBE(Instances, name, lives)
 
 struct Controller {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   std::vector<NodeId> brokers{};    // each has a copy of each partition
@@ -48,9 +47,13 @@ struct Controller {
   std::vector<PartitionState> states{};
   std::vector<Instances> producers{};
 
+  using Messages = Handled<BrokerHeartbeat, AlterIsr, InitProducer>;
+  using Timers = Handled<ReviewInterval>;
   void on_start(QueueContext& context, Disk disk);
-  void on_timer(QueueContext& context, const Timer& timer);
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  void handle(QueueContext& context, const ReviewInterval& timer);
+  void handle(QueueContext& context, NodeId from, const BrokerHeartbeat& message);
+  void handle(QueueContext& context, NodeId from, const AlterIsr& message);
+  void handle(QueueContext& context, NodeId from, const InitProducer& message);
 
   void add_partitions(QueueContext& context);
   void hear(QueueContext& context, NodeId broker, Life life);
@@ -60,7 +63,6 @@ struct Controller {
   void change(QueueContext& context, PartitionState& state, const PartitionState& before) const;
   void tell_brokers(QueueContext& context) const;
   void tell_listeners(QueueContext& context) const;
-  void name_producer(QueueContext& context, NodeId from, const InitProducer& message);
 };
 DSYS_DESCRIBE(Controller, brokers, listeners, partitions, grows_at, moves_lead, broker_timeout,
               review_interval, lives, over, states, producers)

@@ -13,7 +13,7 @@ void Coordinator::on_start(QueueContext& context, Disk /*disk*/) {
   context.set_timer(ReviewInterval{}, review_interval);
 }
 
-void Coordinator::on_timer(QueueContext& context, const Timer& /*timer*/) {
+void Coordinator::handle(QueueContext& context, const ReviewInterval& /*timer*/) {
   bool has_changed = false;
   for (auto one = members.begin(); one != members.end();) {
     if (context.now() - one->second.heard_at < session_timeout) {
@@ -28,17 +28,9 @@ void Coordinator::on_timer(QueueContext& context, const Timer& /*timer*/) {
   context.set_timer(ReviewInterval{}, review_interval);
 }
 
-void Coordinator::on_message(QueueContext& context, NodeId from, const Message& message) {
-  if (const auto* const heartbeat = message.as<Heartbeat>()) {
-    hear(context, from, *heartbeat);
-  } else if (const auto* const offset = message.as<OffsetCommit>()) {
-    commit(context, from, *offset);
-  }
-}
-
 // --- Members ---
 
-void Coordinator::hear(QueueContext& context, NodeId from, const Heartbeat& message) {
+void Coordinator::handle(QueueContext& context, NodeId from, const Heartbeat& message) {
   const MemberId id{from, message.life};
   Member& member = members[id];
   member.heard_at = context.now();
@@ -126,7 +118,7 @@ void Coordinator::assign(QueueContext& context, const MemberId& id) {
 // --- Offsets ---
 
 // A lower one than before comes late. It is no mistake, and changes nothing.
-void Coordinator::commit(QueueContext& context, NodeId from, const OffsetCommit& message) {
+void Coordinator::handle(QueueContext& context, NodeId from, const OffsetCommit& message) {
   Share& share = shares.at(message.partition);
   const bool is_owner = std::any_of(members.begin(), members.end(), [&](const auto& one) {
     return one.first.first == from && (one.second.partitions.contains(message.partition) ||

@@ -5,6 +5,7 @@
 // has said that it knows, the next one gets it, with a higher generation.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstddef>
@@ -37,8 +38,6 @@ DSYS_DESCRIBE(Share, generation, committed)
 
 struct Coordinator {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   std::uint32_t partitions = 1;
@@ -53,15 +52,16 @@ struct Coordinator {
   AssignmentNumber assignments = 0;  // of the whole group: whoever comes back gets a new number
   bool is_clearing = false;          // eager: until nobody has anything
 
+  using Messages = Handled<Heartbeat, OffsetCommit>;
+  using Timers = Handled<ReviewInterval>;
   void on_start(QueueContext& context, Disk disk);
-  void on_timer(QueueContext& context, const Timer& timer);
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  void handle(QueueContext& context, const ReviewInterval& timer);
+  void handle(QueueContext& context, NodeId from, const Heartbeat& message);
+  void handle(QueueContext& context, NodeId from, const OffsetCommit& message);
 
-  void hear(QueueContext& context, NodeId from, const Heartbeat& message);
   void share_out(QueueContext& context);
   bool is_free(Partition partition) const;
   void assign(QueueContext& context, const MemberId& id);
-  void commit(QueueContext& context, NodeId from, const OffsetCommit& message);
 };
 DSYS_DESCRIBE(Coordinator, partitions, session_timeout, review_interval, is_eager, members, shares,
               targets, assignments, is_clearing)

@@ -10,7 +10,7 @@ void Service::on_start(QueueContext& context, Disk /*disk*/) {
   context.set_timer(NextPublish{}, pause);
 }
 
-void Service::on_timer(QueueContext& context, const Timer& timer) {
+void Service::handle(QueueContext& context, const NextPublish& timer) {
   if (context.now() >= busy) return;
   context.send(database, Insert{fmt::format("k{}", 1 + context.random().below(keys)), true});
   context.set_timer(timer, context.random().exponential(pause));
@@ -18,26 +18,25 @@ void Service::on_timer(QueueContext& context, const Timer& timer) {
 
 // --- The database ---
 
-void Database::on_message(QueueContext& context, NodeId from, const Message& message) {
-  if (const auto* const insert = message.as<Insert>()) {
-    context.emit(RowWritten{++rows});
-    context.note("writes row {}{}", rows,
-                 insert->has_event ? ", and its event into the outbox" : "");
-    context.send(from, Inserted{rows, insert->key});
-    if (!insert->has_event) return;
-    outbox.push_back({insert->key, rows});
-    if (outbox.size() == 1) publish(context);
-  } else if (const auto* const answer = message.as<Published>()) {
-    const bool is_stored =
-        answer->status == Status::ok && !outbox.empty() && answer->number == outbox.front().number;
-    if (!is_stored) return;  // it is tried again
-    context.note("has published the event of row {}", answer->number);
-    outbox.erase(outbox.begin());
-    publish(context);
-  }
+void Database::handle(QueueContext& context, NodeId from, const Insert& message) {
+  context.emit(RowWritten{++rows});
+  context.note("writes row {}{}", rows, message.has_event ? ", and its event into the outbox" : "");
+  context.send(from, Inserted{rows, message.key});
+  if (!message.has_event) return;
+  outbox.push_back({message.key, rows});
+  if (outbox.size() == 1) publish(context);
 }
 
-void Database::on_timer(QueueContext& context, const Timer& /*timer*/) {
+void Database::handle(QueueContext& context, NodeId /*from*/, const Published& message) {
+  const bool is_stored =
+      message.status == Status::ok && !outbox.empty() && message.number == outbox.front().number;
+  if (!is_stored) return;  // it is tried again
+  context.note("has published the event of row {}", message.number);
+  outbox.erase(outbox.begin());
+  publish(context);
+}
+
+void Database::handle(QueueContext& context, const NextPublish& /*timer*/) {
   publish(context);
 }
 

@@ -2,6 +2,7 @@
 // the event beside the row, in an outbox, and passes it on.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>
@@ -12,8 +13,6 @@ namespace dsys::queue {
 
 struct Service {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   NodeId database = node_id('d', 1);
@@ -21,17 +20,16 @@ struct Service {
   Duration pause = 200ms;  // between two rows, on the average
   Duration busy = 1500ms;  // no new ones after that
 
+  using Messages = Handled<>;
+  using Timers = Handled<NextPublish>;
   void on_start(QueueContext& context, Disk disk);
-  void on_timer(QueueContext& context, const Timer& timer);
-  void on_message(QueueContext&, NodeId, const Message&) {}
+  void handle(QueueContext& context, const NextPublish& timer);
 };
 DSYS_DESCRIBE(Service, database, keys, pause, busy)
 
 // With whoever reads the outbox: it publishes at least once.
 struct Database {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   NodeId producer = node_id('p', 1);
@@ -40,9 +38,12 @@ struct Database {
   Number rows = 0;
   std::vector<LogRecord> outbox{};  // not published yet
 
+  using Messages = Handled<Insert, Published>;
+  using Timers = Handled<NextPublish>;
   void on_start(QueueContext&, Disk) {}
-  void on_timer(QueueContext& context, const Timer& timer);
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  void handle(QueueContext& context, NodeId from, const Insert& message);
+  void handle(QueueContext& context, NodeId from, const Published& message);
+  void handle(QueueContext& context, const NextPublish& timer);
 
   void publish(QueueContext& context) const;
 };

@@ -2,6 +2,7 @@
 // sees whether anything is missing or has changed.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>
@@ -13,8 +14,6 @@ namespace dsys::queue {
 
 struct Reader {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   Duration pause = 100ms;  // then it begins again
@@ -24,9 +23,12 @@ struct Reader {
   std::vector<NodeId> leaders{};
   std::map<Partition, Offset> positions{};
 
+  using Messages = Handled<Metadata, FetchReply>;
+  using Timers = Handled<ReadInterval>;
   void on_start(QueueContext& context, Disk disk);
-  void on_timer(QueueContext& context, const Timer& timer);
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  void handle(QueueContext& context, const ReadInterval& timer);
+  void handle(QueueContext& context, NodeId from, const Metadata& message);
+  void handle(QueueContext& context, NodeId from, const FetchReply& message);
 
   void read(QueueContext& context, Partition partition, Offset offset);
 };

@@ -4,26 +4,25 @@
 
 namespace dsys::queue {
 
-void Store::on_message(QueueContext& context, NodeId from, const Message& message) {
-  if (const auto* const work = message.as<Apply>()) {
-    context.set_timer(WorkEnd{from, *work}, work_time);
-  } else if (const auto* const park = message.as<Park>()) {
-    const bool is_refused = is_fenced(park->partition, park->generation);
-    if (!is_refused) {
-      Offset& next = positions[park->partition];
-      next = std::max(next, park->offset + 1);
-      context.emit(LaidAside{park->partition, park->offset, park->record});
-    }
-    context.send(from, Parked{park->partition, park->offset, park->generation,
-                              is_refused ? Status::fenced : Status::ok});
-  }
+void Store::handle(QueueContext& context, NodeId from, const Apply& message) {
+  context.set_timer(WorkEnd{from, message}, work_time);
 }
 
-void Store::on_timer(QueueContext& context, const Timer& timer) {
-  const WorkEnd& end = *timer.as<WorkEnd>();
-  const Apply& work = end.work;
-  context.send(end.member, Applied{work.partition, work.offset, work.generation,
-                                   apply(context, end.member, work)});
+void Store::handle(QueueContext& context, NodeId from, const Park& message) {
+  const bool is_refused = is_fenced(message.partition, message.generation);
+  if (!is_refused) {
+    Offset& next = positions[message.partition];
+    next = std::max(next, message.offset + 1);
+    context.emit(LaidAside{message.partition, message.offset, message.record});
+  }
+  context.send(from, Parked{message.partition, message.offset, message.generation,
+                            is_refused ? Status::fenced : Status::ok});
+}
+
+void Store::handle(QueueContext& context, const WorkEnd& timer) {
+  const Apply& work = timer.work;
+  context.send(timer.member, Applied{work.partition, work.offset, work.generation,
+                                     apply(context, timer.member, work)});
 }
 
 bool Store::is_fenced(Partition partition, Generation generation) {

@@ -2,6 +2,7 @@
 // again, or else offsets, and refuses an owner that has a successor.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>
@@ -13,8 +14,6 @@ namespace dsys::queue {
 
 struct Store {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   Duration work_time{};       // before a record has its effect; 0: at once
@@ -28,9 +27,12 @@ struct Store {
   std::map<Partition, Generation> generations{};  // the highest that it has seen
   std::set<Number> tried{};
 
+  using Messages = Handled<Apply, Park>;
+  using Timers = Handled<WorkEnd>;
   void on_start(QueueContext&, Disk) {}
-  void on_timer(QueueContext& context, const Timer& timer);
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  void handle(QueueContext& context, NodeId from, const Apply& message);
+  void handle(QueueContext& context, NodeId from, const Park& message);
+  void handle(QueueContext& context, const WorkEnd& timer);
 
   bool is_fenced(Partition partition, Generation generation);
   Status apply(QueueContext& context, NodeId member, const Apply& work);

@@ -6,35 +6,41 @@ namespace dsys::queue {
 
 // --- The topics ---
 
-void Topics::on_message(QueueContext& context, NodeId from, const Message& message) {
-  if (message.is<InitTransactions>()) {
-    if (last_stable_offset() < results.size()) {
-      context.note("aborts the transaction that is open: the result of record {} does not count",
-                   results[last_stable_offset()].record.number);
-      results.push_back({Written::Kind::abort, epoch, {}});
-    }
-    context.send(from, Initialised{++epoch, next});
-  } else if (const auto* const wanted = message.as<ReadNext>()) {
-    if (wanted->offset < source.size()) {
-      context.send(from, Next{wanted->offset, source[wanted->offset]});
-    }
-  } else if (const auto* const result = message.as<WriteResult>()) {
-    if (result->epoch != epoch) return;  // somebody else does this work now
-    const auto kind = result->in_transaction ? Written::Kind::open : Written::Kind::plain;
-    const Written written{kind, epoch, result->record};
-    const bool is_repeated = std::find(results.begin(), results.end(), written) != results.end();
-    if (!is_repeated) results.push_back(written);
-    context.send(from, ResultWritten{result->record.number});
-  } else if (const auto* const end = message.as<EndTransaction>()) {
-    if (end->epoch != epoch) return;
-    if (last_stable_offset() < results.size()) {
-      results.push_back({Written::Kind::commit, epoch, {}});
-    }
-    next = end->next;
-    context.send(from, TransactionEnded{next});
-  } else if (const auto* const reader = message.as<ReadResults>()) {
-    context.send(from, read(*reader));
+void Topics::handle(QueueContext& context, NodeId from, const InitTransactions& /*message*/) {
+  if (last_stable_offset() < results.size()) {
+    context.note("aborts the transaction that is open: the result of record {} does not count",
+                 results[last_stable_offset()].record.number);
+    results.push_back({Written::Kind::abort, epoch, {}});
   }
+  context.send(from, Initialised{++epoch, next});
+}
+
+void Topics::handle(QueueContext& context, NodeId from, const ReadNext& message) {
+  if (message.offset < source.size()) {
+    context.send(from, Next{message.offset, source[message.offset]});
+  }
+}
+
+void Topics::handle(QueueContext& context, NodeId from, const WriteResult& message) {
+  if (message.epoch != epoch) return;  // somebody else does this work now
+  const auto kind = message.in_transaction ? Written::Kind::open : Written::Kind::plain;
+  const Written written{kind, epoch, message.record};
+  const bool is_repeated = std::find(results.begin(), results.end(), written) != results.end();
+  if (!is_repeated) results.push_back(written);
+  context.send(from, ResultWritten{message.record.number});
+}
+
+void Topics::handle(QueueContext& context, NodeId from, const EndTransaction& message) {
+  if (message.epoch != epoch) return;
+  if (last_stable_offset() < results.size()) {
+    results.push_back({Written::Kind::commit, epoch, {}});
+  }
+  next = message.next;
+  context.send(from, TransactionEnded{next});
+}
+
+void Topics::handle(QueueContext& context, NodeId from, const ReadResults& message) {
+  context.send(from, read(message));
 }
 
 // The first marker behind it says so; none: it is open.
@@ -84,43 +90,49 @@ void Processor::ask(QueueContext& context) const {
   context.set_timer(RetryInterval{}, retry_interval);
 }
 
-void Processor::on_message(QueueContext& context, NodeId /*from*/, const Message& message) {
-  // Whoever asks twice is told twice, and only the latest epoch counts.
-  if (const auto* const own = message.as<Initialised>(); own != nullptr && own->epoch > epoch) {
-    epoch = own->epoch;
-    next = own->next;
-    record.reset();
-    is_written = false;
-  } else if (const auto* const one = message.as<Next>();
-             one != nullptr && one->offset == next && !record) {
-    record = one->record;
-  } else if (const auto* const written = message.as<ResultWritten>();
-             written != nullptr && record && written->number == record->number && !is_written) {
-    is_written = true;
-  } else if (const auto* const ended = message.as<TransactionEnded>();
-             ended != nullptr && is_written && ended->next == next + 1) {
-    context.note("has worked on record {}: its result and the offset count", record->number);
-    next = ended->next;
-    record.reset();
-    is_written = false;
-  } else {
-    return;
-  }
+// Whoever asks twice is told twice, and only the latest epoch counts.
+void Processor::handle(QueueContext& context, NodeId /*from*/, const Initialised& message) {
+  if (message.epoch <= epoch) return;
+  epoch = message.epoch;
+  go_to(context, message.next);
+}
+
+void Processor::handle(QueueContext& context, NodeId /*from*/, const Next& message) {
+  if (message.offset != next || record) return;
+  record = message.record;
+  ask(context);
+}
+
+void Processor::handle(QueueContext& context, NodeId /*from*/, const ResultWritten& message) {
+  if (!record || message.number != record->number || is_written) return;
+  is_written = true;
+  ask(context);
+}
+
+void Processor::handle(QueueContext& context, NodeId /*from*/, const TransactionEnded& message) {
+  if (!is_written || message.next != next + 1) return;
+  context.note("has worked on record {}: its result and the offset count", record->number);
+  go_to(context, message.next);
+}
+
+void Processor::go_to(QueueContext& context, Offset offset) {
+  next = offset;
+  record.reset();
+  is_written = false;
   ask(context);
 }
 
 // --- Who reads the results ---
 
-void ResultReader::on_timer(QueueContext& context, const Timer& timer) {
+void ResultReader::handle(QueueContext& context, const ReadInterval& timer) {
   context.send(topics, ReadResults{next, true});
   context.set_timer(timer, pause);
 }
 
-void ResultReader::on_message(QueueContext& context, NodeId /*from*/, const Message& message) {
-  const auto* const results = message.as<Results>();
-  if (results == nullptr || results->offset != next) return;
-  next = results->next;
-  for (const LogRecord& one : results->records) {
+void ResultReader::handle(QueueContext& context, NodeId /*from*/, const Results& message) {
+  if (message.offset != next) return;
+  next = message.next;
+  for (const LogRecord& one : message.records) {
     context.note("reads the result of record {}", one.number);
     context.emit(ResultSeen{one.number});
   }

@@ -2,6 +2,7 @@
 // transaction, and a reader that takes only what was committed.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>
@@ -24,17 +25,20 @@ DSYS_DESCRIBE(Written, kind, epoch, record)
 // Both topics, the offset of the group, and the coordinator of the transactions.
 struct Topics {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   std::vector<LogRecord> source{};  // given at the start
   std::vector<Written> results{};
   Offset next = 0;  // committed
   ProducerEpoch epoch = 0;
 
+  using Messages = Handled<InitTransactions, ReadNext, WriteResult, EndTransaction, ReadResults>;
+  using Timers = Handled<>;
   void on_start(QueueContext&, Disk) {}
-  void on_timer(QueueContext&, const Timer&) {}
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  void handle(QueueContext& context, NodeId from, const InitTransactions& message);
+  void handle(QueueContext& context, NodeId from, const ReadNext& message);
+  void handle(QueueContext& context, NodeId from, const WriteResult& message);
+  void handle(QueueContext& context, NodeId from, const EndTransaction& message);
+  void handle(QueueContext& context, NodeId from, const ReadResults& message);
 
   std::optional<Written::Kind> fate_of(Offset result) const;
   Offset last_stable_offset() const;
@@ -45,8 +49,6 @@ DSYS_DESCRIBE(Topics, source, results, next, epoch)
 // It takes one record after the other, and asks again for whatever is not answered.
 struct Processor {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   NodeId topics = node_id('b', 1);
@@ -57,18 +59,22 @@ struct Processor {
   std::optional<LogRecord> record{};
   bool is_written = false;  // its result
 
+  using Messages = Handled<Initialised, Next, ResultWritten, TransactionEnded>;
+  using Timers = Handled<RetryInterval>;
   void on_start(QueueContext& context, Disk) { ask(context); }
-  void on_timer(QueueContext& context, const Timer&) { ask(context); }
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  void handle(QueueContext& context, NodeId from, const Initialised& message);
+  void handle(QueueContext& context, NodeId from, const Next& message);
+  void handle(QueueContext& context, NodeId from, const ResultWritten& message);
+  void handle(QueueContext& context, NodeId from, const TransactionEnded& message);
+  void handle(QueueContext& context, const RetryInterval& /*timer*/) { ask(context); }
 
+  void go_to(QueueContext& context, Offset offset);
   void ask(QueueContext& context) const;
 };
 DSYS_DESCRIBE(Processor, topics, retry_interval, epoch, next, record, is_written)
 
 struct ResultReader {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   NodeId topics = node_id('b', 1);
@@ -76,9 +82,11 @@ struct ResultReader {
 
   Offset next = 0;
 
-  void on_start(QueueContext& context, Disk) { on_timer(context, ReadInterval{}); }
-  void on_timer(QueueContext& context, const Timer& timer);
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  using Messages = Handled<Results>;
+  using Timers = Handled<ReadInterval>;
+  void on_start(QueueContext& context, Disk) { handle(context, ReadInterval{}); }
+  void handle(QueueContext& context, const ReadInterval& timer);
+  void handle(QueueContext& context, NodeId from, const Results& message);
 };
 DSYS_DESCRIBE(ResultReader, topics, pause, next)
 

@@ -6,19 +6,17 @@ namespace dsys::queue {
 
 // --- The queue ---
 
-void WorkQueue::on_message(QueueContext& context, NodeId from, const Message& message) {
-  if (message.is<Receive>()) {
-    hand_out(context, from);
-  } else if (const auto* const extend = message.as<Extend>()) {
-    Task* const task = held_with(extend->receipt);
-    if (task != nullptr) task->free_at = context.now() + hidden;
-  } else if (const auto* const deletion = message.as<Delete>()) {
-    Task* const task = held_with(deletion->receipt);
-    if (task != nullptr) task->is_deleted = true;
-  }
+void WorkQueue::handle(QueueContext& context, NodeId /*from*/, const Extend& message) {
+  Task* const task = held_with(message.receipt);
+  if (task != nullptr) task->free_at = context.now() + hidden;
 }
 
-void WorkQueue::hand_out(QueueContext& context, NodeId worker) {
+void WorkQueue::handle(QueueContext& /*context*/, NodeId /*from*/, const Delete& message) {
+  Task* const task = held_with(message.receipt);
+  if (task != nullptr) task->is_deleted = true;
+}
+
+void WorkQueue::handle(QueueContext& context, NodeId from, const Receive& /*message*/) {
   const auto next = std::find_if(tasks.begin(), tasks.end(), [&](const Task& task) {
     return !task.is_deleted && task.free_at <= context.now();
   });
@@ -29,9 +27,9 @@ void WorkQueue::hand_out(QueueContext& context, NodeId worker) {
   const Number number = 1 + static_cast<Number>(next - tasks.begin());
   if (next->times > 1) {
     context.note("message {} was not deleted within {}: {} gets it now", number, to_string(hidden),
-                 worker);
+                 from);
   }
-  context.send(worker, Handed{next->receipt, number, next->times, next->work, hidden});
+  context.send(from, Handed{next->receipt, number, next->times, next->work, hidden});
 }
 
 // Null if somebody else has it by now, or nobody.
@@ -45,34 +43,35 @@ Task* WorkQueue::held_with(Receipt receipt) {
 // --- A worker ---
 
 void Worker::on_start(QueueContext& context, Disk /*disk*/) {
-  on_timer(context, PollInterval{});
+  handle(context, PollInterval{});
 }
 
-void Worker::on_timer(QueueContext& context, const Timer& timer) {
-  if (timer.is<PollInterval>()) {
-    if (!task) context.send(queue, Receive{});
-    context.set_timer(timer, poll_interval);
-  } else if (timer.is<ExtendInterval>()) {
-    if (!task) return;
-    context.note("asks for more time for message {}", task->number);
-    context.send(queue, Extend{task->receipt});
-    context.set_timer(timer, task->hidden / 3);
-  } else {
-    context.note("has done message {}, and deletes it", task->number);
-    context.emit(Done{task->number});
-    context.send(queue, Delete{task->receipt});
-    task.reset();
-    context.send(queue, Receive{});
-  }
+void Worker::handle(QueueContext& context, const PollInterval& timer) {
+  if (!task) context.send(queue, Receive{});
+  context.set_timer(timer, poll_interval);
 }
 
-void Worker::on_message(QueueContext& context, NodeId /*from*/, const Message& message) {
-  const auto* const handed = message.as<Handed>();
-  if (handed == nullptr || task) return;
-  task = *handed;
-  context.note("works on message {} for {}", handed->number, to_string(handed->work));
-  context.set_timer(TaskEnd{}, handed->work);
-  context.set_timer(ExtendInterval{}, handed->hidden / 3);
+void Worker::handle(QueueContext& context, const ExtendInterval& timer) {
+  if (!task) return;
+  context.note("asks for more time for message {}", task->number);
+  context.send(queue, Extend{task->receipt});
+  context.set_timer(timer, task->hidden / 3);
+}
+
+void Worker::handle(QueueContext& context, const TaskEnd& /*timer*/) {
+  context.note("has done message {}, and deletes it", task->number);
+  context.emit(Done{task->number});
+  context.send(queue, Delete{task->receipt});
+  task.reset();
+  context.send(queue, Receive{});
+}
+
+void Worker::handle(QueueContext& context, NodeId /*from*/, const Handed& message) {
+  if (task) return;
+  task = message;
+  context.note("works on message {} for {}", message.number, to_string(message.work));
+  context.set_timer(TaskEnd{}, message.work);
+  context.set_timer(ExtendInterval{}, message.hidden / 3);
 }
 
 }  // namespace dsys::queue

@@ -2,6 +2,7 @@
 // when that one deletes it; if nobody does, the next one gets it.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>
@@ -22,8 +23,6 @@ DSYS_DESCRIBE(Task, work, times, receipt, free_at, is_deleted)
 
 struct WorkQueue {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   Duration hidden = 30s;      // the visibility time-out
@@ -31,19 +30,19 @@ struct WorkQueue {
 
   Receipt receipts = 0;
 
+  using Messages = Handled<Extend, Delete, Receive>;
+  using Timers = Handled<>;
   void on_start(QueueContext&, Disk) {}
-  void on_timer(QueueContext&, const Timer&) {}
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  void handle(QueueContext& context, NodeId from, const Extend& message);
+  void handle(QueueContext& context, NodeId from, const Delete& message);
+  void handle(QueueContext& context, NodeId from, const Receive& message);
 
-  void hand_out(QueueContext& context, NodeId worker);
   Task* held_with(Receipt receipt);
 };
 DSYS_DESCRIBE(WorkQueue, hidden, tasks, receipts)
 
 struct Worker {
   using Disk = std::span<const QueueProtocol::Record>;
-  using Message = QueueProtocol::Message;
-  using Timer = QueueProtocol::Timer;
 
   // --- Given at the start ---
   NodeId queue = node_id('q', 1);
@@ -51,9 +50,13 @@ struct Worker {
 
   std::optional<Handed> task{};
 
+  using Messages = Handled<Handed>;
+  using Timers = Handled<PollInterval, ExtendInterval, TaskEnd>;
   void on_start(QueueContext& context, Disk disk);
-  void on_timer(QueueContext& context, const Timer& timer);
-  void on_message(QueueContext& context, NodeId from, const Message& message);
+  void handle(QueueContext& context, const PollInterval& timer);
+  void handle(QueueContext& context, const ExtendInterval& timer);
+  void handle(QueueContext& context, const TaskEnd& timer);
+  void handle(QueueContext& context, NodeId from, const Handed& message);
 };
 DSYS_DESCRIBE(Worker, queue, poll_interval, task)
 

@@ -31,22 +31,24 @@ void Client::on_start(RaftContext& context, std::span<const Record> /*disk*/) {
   context.set_timer(NextOperation{}, first_after);
 }
 
-void Client::on_timer(RaftContext& context, const Timer& timer) {
-  if (timer.is<NextOperation>()) return outstanding ? ask_again(context) : ask_next(context);
+void Client::handle(RaftContext& context, const NextOperation& /*timer*/) {
+  return outstanding ? ask_again(context) : ask_next(context);
+}
+
+void Client::handle(RaftContext& context, const RequestTimeout& /*timer*/) {
   if (!outstanding) return;
   if (tells) context.note("hears nothing from {}: tries another server", servers[target]);
   if (follows_hints) target = (target + 1) % servers.size();
   ask_again(context);
 }
 
-void Client::on_message(RaftContext& context, NodeId /*from*/, const Message& message) {
-  const auto* const reply = message.as<ClientReply>();
-  const bool is_expected = reply != nullptr && outstanding && reply->serial == serial;
+void Client::handle(RaftContext& context, NodeId /*from*/, const ClientReply& message) {
+  const bool is_expected = outstanding && message.serial == serial;
   if (!is_expected) return;  // the answer to a retry that was answered before
-  if (reply->status == Status::ok) return take_answer(context, *reply);
+  if (message.status == Status::ok) return take_answer(context, message);
   if (follows_hints) {
     const auto hinted =
-        reply->leader ? std::find(servers.begin(), servers.end(), *reply->leader) : servers.end();
+        message.leader ? std::find(servers.begin(), servers.end(), *message.leader) : servers.end();
     target = hinted == servers.end() ? (target + 1) % servers.size()
                                      : static_cast<std::size_t>(hinted - servers.begin());
   }
@@ -94,12 +96,9 @@ void Operator::on_start(RaftContext& context, std::span<const Record> /*disk*/) 
   context.set_timer(NextOperation{}, after);
 }
 
-void Operator::on_timer(RaftContext& context, const Timer& /*timer*/) const {
+void Operator::handle(RaftContext& context, const NextOperation& /*timer*/) const {
   context.note("asks the leader to hand over to {}", to);
   for (const NodeId server : servers) context.send(server, TransferLeadership{to});
 }
-
-void Operator::on_message(RaftContext& /*context*/, NodeId /*from*/,
-                          const Message& /*message*/) const {}
 
 }  // namespace dsys::raft

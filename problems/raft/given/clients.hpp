@@ -1,6 +1,7 @@
 // Those who ask: a client with one command outstanding at a time, and an operator.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/raft/messages.hpp"
 
 #include <cstdint>
@@ -23,8 +24,6 @@ DSYS_DESCRIBE(Request, operation, key, value)
 // nothing, it tries another with the same serial, for as long as it takes.
 struct Client {
   using Record = RaftProtocol::Record;
-  using Message = RaftProtocol::Message;
-  using Timer = RaftProtocol::Timer;
 
   // --- Given at the start ---
   std::vector<NodeId> servers;
@@ -42,9 +41,12 @@ struct Client {
   std::optional<Command> outstanding;
   std::size_t target = 0;  // index into servers
 
+  using Messages = Handled<ClientReply>;
+  using Timers = Handled<NextOperation, RequestTimeout>;
   void on_start(RaftContext& context, std::span<const Record> disk);
-  void on_timer(RaftContext& context, const Timer& timer);
-  void on_message(RaftContext& context, NodeId from, const Message& message);
+  void handle(RaftContext& context, const NextOperation& timer);
+  void handle(RaftContext& context, const RequestTimeout& timer);
+  void handle(RaftContext& context, NodeId from, const ClientReply& message);
 
   void ask_next(RaftContext& context);
   void ask_again(RaftContext& context);
@@ -57,16 +59,15 @@ DSYS_DESCRIBE(Client, servers, requests, random_requests, random_keys, first_aft
 // Asks every server, at one moment, to hand its leadership to one of them. Only the leader heeds.
 struct Operator {
   using Record = RaftProtocol::Record;
-  using Message = RaftProtocol::Message;
-  using Timer = RaftProtocol::Timer;
 
   std::vector<NodeId> servers;
   NodeId to{};
   Duration after = 1s;
 
+  using Messages = Handled<>;
+  using Timers = Handled<NextOperation>;
   void on_start(RaftContext& context, std::span<const Record> disk) const;
-  void on_timer(RaftContext& context, const Timer& timer) const;
-  void on_message(RaftContext& context, NodeId from, const Message& message) const;
+  void handle(RaftContext& context, const NextOperation& timer) const;
 };
 DSYS_DESCRIBE(Operator, servers, to, after)
 

@@ -45,7 +45,7 @@ void Puppet::wait_for_next_act(RaftContext& context) const {
   context.set_timer(NextOperation{}, std::max(wait, Duration{}));
 }
 
-void Puppet::on_timer(RaftContext& context, const Timer& /*timer*/) {
+void Puppet::handle(RaftContext& context, const NextOperation& /*timer*/) {
   Act act = acts[next_act++];
   act.message.change<PreVoteReply>([&](PreVoteReply& reply) { reply.asked_term = asked_term; });
   const auto* const candidacy = act.message.as<RequestVote>();
@@ -73,17 +73,15 @@ void Puppet::on_message(RaftContext& context, NodeId from, const Message& messag
   const Term term = term_in(message);
   const bool is_pre_vote = message.is<PreVote>();
   if (term > current_term && !is_pre_vote) remember(context, term, std::nullopt);
-  message.visit([&](const auto& received) {
-    if constexpr (requires { answer(context, from, received); }) answer(context, from, received);
-  });
+  give(*this, context, from, message);
 }
 
-void Puppet::answer(RaftContext& context, NodeId from, const PreVote& message) {
+void Puppet::handle(RaftContext& context, NodeId from, const PreVote& message) {
   asked_term = message.term;
   if (grants_pre_votes) context.send(from, PreVoteReply{current_term, message.term, true});
 }
 
-void Puppet::answer(RaftContext& context, NodeId from, const RequestVote& message) {
+void Puppet::handle(RaftContext& context, NodeId from, const RequestVote& message) {
   const LogEnd candidate{.term = message.last_log_term, .index = message.last_log_index};
   const bool may_vote = message.term == current_term && message.term <= votes_until && !voted_for;
   if (!may_vote || !reference_rules.is_up_to_date(candidate, end_of(log))) return;
@@ -91,7 +89,7 @@ void Puppet::answer(RaftContext& context, NodeId from, const RequestVote& messag
   context.send(from, RequestVoteReply{current_term, true});
 }
 
-void Puppet::answer(RaftContext& context, NodeId from, const AppendEntries& message) {
+void Puppet::handle(RaftContext& context, NodeId from, const AppendEntries& message) {
   const bool follows = context.now() >= confirms_from && context.now() < confirms_until;
   if (!follows || message.term < current_term) return;
   AppendEntriesReply reply{.term = current_term, .round = message.round};

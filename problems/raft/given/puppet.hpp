@@ -5,6 +5,7 @@
 // It never stands by itself, and says only what a server with its log might say.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/raft/messages.hpp"
 #include "problems/raft/rules.hpp"
 
@@ -27,7 +28,6 @@ DSYS_DESCRIBE(Act, at, to, message)
 struct Puppet {
   using Record = RaftProtocol::Record;
   using Message = RaftProtocol::Message;
-  using Timer = RaftProtocol::Timer;
 
   // --- Given at the start ---
   std::vector<Act> acts;         // in the order of their times
@@ -47,13 +47,15 @@ struct Puppet {
   Term asked_term = 0;  // of the latest pre-vote
   std::uint64_t next_act = 0;
 
+  using Messages = Handled<PreVote, RequestVote, AppendEntries>;
+  using Timers = Handled<NextOperation>;
   void on_start(RaftContext& context, std::span<const Record> disk);
-  void on_timer(RaftContext& context, const Timer& timer);
   void on_message(RaftContext& context, NodeId from, const Message& message);
+  void handle(RaftContext& context, const NextOperation& timer);
+  void handle(RaftContext& context, NodeId from, const PreVote& message);
+  void handle(RaftContext& context, NodeId from, const RequestVote& message);
+  void handle(RaftContext& context, NodeId from, const AppendEntries& message);
 
-  void answer(RaftContext& context, NodeId from, const PreVote& message);
-  void answer(RaftContext& context, NodeId from, const RequestVote& message);
-  void answer(RaftContext& context, NodeId from, const AppendEntries& message);
   void remember_all(std::span<const Record> disk);
   void store(RaftContext& context, const AppendEntries& message);
   void wait_for_next_act(RaftContext& context) const;

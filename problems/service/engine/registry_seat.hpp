@@ -3,6 +3,7 @@
 // A request that fails is not answered, as if it were lost.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "common/live/etcd.hpp"
 #include "problems/service/messages.hpp"
 
@@ -41,6 +42,7 @@ class RegistrySeat final : public live::LiveNode {
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override;
   void look(AnyContext& context) override;
 
+  using Messages = Handled<Registration, Deregistration, Lookup, Watch>;
   void handle(ServiceContext& context, NodeId from, const Registration& message);
   void handle(ServiceContext& context, NodeId from, const Deregistration& message);
   void handle(ServiceContext& context, NodeId from, const Lookup& message);

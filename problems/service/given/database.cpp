@@ -2,11 +2,8 @@
 
 namespace dsys::service {
 
-void Database::on_message(ServiceContext& context, NodeId from,
-                          const ServiceProtocol::Message& message) {
-  const auto* const booking = message.as<Booking>();
-  if (booking == nullptr) return;
-  const Call& call = booking->call;
+void Database::handle(ServiceContext& context, NodeId from, const Booking& message) {
+  const Call& call = message.call;
   const bool is_new = !knows_keys || call.key.empty() || keys.insert(call.key).second;
   if (is_new) {
     context.emit(Charged{call.request});

@@ -2,6 +2,7 @@
 // that whichever instance is asked, and however often, there is one.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/service/messages.hpp"
 
 #include <set>
@@ -16,9 +17,10 @@ struct Database {
   bool knows_keys = true;
   std::set<std::string> keys;
 
+  using Messages = Handled<Booking>;
+  using Timers = Handled<>;
   void on_start(ServiceContext&, std::span<const ServiceProtocol::Record>) {}
-  void on_timer(ServiceContext&, const ServiceProtocol::Timer&) {}
-  void on_message(ServiceContext& context, NodeId from, const ServiceProtocol::Message& message);
+  void handle(ServiceContext& context, NodeId from, const Booking& message);
 };
 DSYS_DESCRIBE(Database, knows_keys, keys)
 

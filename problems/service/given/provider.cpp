@@ -21,41 +21,39 @@ void Provider::on_start(ServiceContext& context, std::span<const ServiceProtocol
   context.set_timer(Recover{}, until_fired);
 }
 
-void Provider::on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer) {
-  if (timer.is<PhaseEnd>()) return end_phase(context);
-  if (timer.is<RenewInterval>()) return renew(context);
-  if (timer.is<WorkEnd>()) return end_work(context);
-  context.set_timer(timer, until_fired);
-  obey(context, timer);
-}
-
 void Provider::on_message(ServiceContext& context, NodeId from,
                           const ServiceProtocol::Message& message) {
-  if (phase == Phase::stopped) return;
-  if (const auto* const call = message.as<Call>()) take(context, {from, *call});
-  if (const auto* const booked = message.as<Booking>()) reply(context, *booked, Status::ok);
+  if (phase != Phase::stopped) give(*this, context, from, message);
 }
 
 // --- Its life ---
 
-void Provider::obey(ServiceContext& context, const ServiceProtocol::Timer& order) {
-  if (order.is<Stop>()) {
-    phase = Phase::draining;
-    context.note("is to stop: it deregisters first, and serves on for {}", to_string(drain_time));
-    context.send(config.registry, Deregistration{id(context)});
-    context.set_timer(PhaseEnd{}, drain_time);
-  } else if (order.is<Hang>()) {
-    hangs = true;
-    context.note("hangs: it takes calls, and answers none");
-  } else if (order.is<Slow>()) {
-    slowness = 20;
-    context.note("takes {} times as long for each call", slowness);
-  } else {
-    hangs = false;
-    slowness = 1;
-    context.note("is well again; calls in its queue: {}", queue.size());
-    begin_work(context);
-  }
+void Provider::handle(ServiceContext& context, const Stop& timer) {
+  context.set_timer(timer, until_fired);
+  phase = Phase::draining;
+  context.note("is to stop: it deregisters first, and serves on for {}", to_string(drain_time));
+  context.send(config.registry, Deregistration{id(context)});
+  context.set_timer(PhaseEnd{}, drain_time);
+}
+
+void Provider::handle(ServiceContext& context, const Hang& timer) {
+  context.set_timer(timer, until_fired);
+  hangs = true;
+  context.note("hangs: it takes calls, and answers none");
+}
+
+void Provider::handle(ServiceContext& context, const Slow& timer) {
+  context.set_timer(timer, until_fired);
+  slowness = 20;
+  context.note("takes {} times as long for each call", slowness);
+}
+
+void Provider::handle(ServiceContext& context, const Recover& timer) {
+  context.set_timer(timer, until_fired);
+  hangs = false;
+  slowness = 1;
+  context.note("is well again; calls in its queue: {}", queue.size());
+  begin_work(context);
 }
 
 void Provider::begin_life(ServiceContext& context) {
@@ -66,11 +64,11 @@ void Provider::begin_life(ServiceContext& context) {
   context.set_timer(PhaseEnd{}, warm_up);
 }
 
-void Provider::end_phase(ServiceContext& context) {
+void Provider::handle(ServiceContext& context, const PhaseEnd& /*timer*/) {
   if (phase == Phase::starting) {
     phase = Phase::serving;
     context.note("is ready, and registers as {}", id(context));
-    renew(context);
+    handle(context, RenewInterval{});
   } else if (phase == Phase::draining) {
     phase = Phase::stopped;
     queue.clear();
@@ -82,7 +80,7 @@ void Provider::end_phase(ServiceContext& context) {
 }
 
 // Only while it serves: a heartbeat that goes on by itself says nothing.
-void Provider::renew(ServiceContext& context) const {
+void Provider::handle(ServiceContext& context, const RenewInterval& /*timer*/) const {
   const bool is_well = phase == Phase::serving && !hangs;
   if (is_well)
     context.send(config.registry, Registration{config.service, {id(context), context.self()}});
@@ -95,7 +93,8 @@ InstanceId Provider::id(const ServiceContext& context) const {
 
 // --- Calls ---
 
-void Provider::take(ServiceContext& context, const Booking& job) {
+void Provider::handle(ServiceContext& context, NodeId from, const Call& message) {
+  const Booking job{from, message};
   const Duration takes = (std::ssize(queue) + 1) * slowness * config.work;
   const bool takes_all = config.waiting_max == 0;
   const bool has_room = takes_all || rules->may_wait(queue.size(), job.call.within - takes, config);
@@ -111,11 +110,15 @@ void Provider::begin_work(ServiceContext& context) const {
   if (!queue.empty()) context.set_timer(WorkEnd{}, slowness * config.work);
 }
 
-void Provider::end_work(ServiceContext& context) {
+void Provider::handle(ServiceContext& context, const WorkEnd& /*timer*/) {
   if (hangs || queue.empty()) return;
   serve(context, queue.front());
   queue.erase(queue.begin());
   begin_work(context);
+}
+
+void Provider::handle(ServiceContext& context, NodeId /*from*/, const Booking& message) const {
+  reply(context, message, Status::ok);
 }
 
 void reply(ServiceContext& context, const Booking& job, Status status) {

@@ -3,6 +3,7 @@
 // not heard of that yet, and only then goes. Soon after that its successor begins.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/service/rules.hpp"
 
 #include <cstdint>
@@ -31,19 +32,23 @@ struct Provider {
   std::uint32_t slowness = 1;  // each call takes so many times as long
   std::vector<Booking> queue;  // it works on the first
 
+  using Messages = Handled<Call, Booking>;
+  using Timers = Handled<Stop, Hang, Slow, Recover, PhaseEnd, RenewInterval, WorkEnd>;
   void on_start(ServiceContext& context, std::span<const ServiceProtocol::Record> disk);
-  void on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer);
   void on_message(ServiceContext& context, NodeId from, const ServiceProtocol::Message& message);
+  void handle(ServiceContext& context, const Stop& timer);
+  void handle(ServiceContext& context, const Hang& timer);
+  void handle(ServiceContext& context, const Slow& timer);
+  void handle(ServiceContext& context, const Recover& timer);
+  void handle(ServiceContext& context, const PhaseEnd& timer);
+  void handle(ServiceContext& context, const RenewInterval& timer) const;
+  void handle(ServiceContext& context, NodeId from, const Call& message);
+  void handle(ServiceContext& context, const WorkEnd& timer);
+  void handle(ServiceContext& context, NodeId from, const Booking& message) const;
 
-  void obey(ServiceContext& context, const ServiceProtocol::Timer& order);
   void begin_life(ServiceContext& context);
-  void end_phase(ServiceContext& context);
-  void renew(ServiceContext& context) const;
   InstanceId id(const ServiceContext& context) const;
-
-  void take(ServiceContext& context, const Booking& job);
   void begin_work(ServiceContext& context) const;
-  void end_work(ServiceContext& context);
 };
 DSYS_DESCRIBE(Provider, config, rules, life, phase, hangs, slowness, queue)
 

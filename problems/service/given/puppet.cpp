@@ -11,18 +11,19 @@ void Puppet::on_start(ServiceContext& context,
   context.set_timer(RenewInterval{}, lease / renewals_in_a_lease);
 }
 
-void Puppet::on_timer(ServiceContext& context, const ServiceProtocol::Timer& /*timer*/) const {
+void Puppet::handle(ServiceContext& context, const RenewInterval& /*timer*/) const {
   on_start(context, {});
 }
 
-void Puppet::on_message(ServiceContext& context, NodeId from,
-                        const ServiceProtocol::Message& message) const {
-  if (const auto* const booked = message.as<Booking>()) return reply(context, *booked, Status::ok);
-  const auto* const call = message.as<Call>();
-  if (call == nullptr || moods.empty()) return;
+void Puppet::handle(ServiceContext& context, NodeId from, const Call& message) const {
+  if (moods.empty()) return;
   const Status mood = moods[context.random().below(moods.size())];
-  if (mood == Status::ok) return serve(context, {from, *call});
-  if (mood != Status::timed_out) reply(context, {from, *call}, mood);
+  if (mood == Status::ok) return serve(context, {from, message});
+  if (mood != Status::timed_out) reply(context, {from, message}, mood);
+}
+
+void Puppet::handle(ServiceContext& context, NodeId /*from*/, const Booking& message) const {
+  reply(context, message, Status::ok);
 }
 
 }  // namespace dsys::service

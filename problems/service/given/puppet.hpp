@@ -3,6 +3,7 @@
 // sidecar, which only keeps it registered.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/service/messages.hpp"
 
 #include <span>
@@ -16,10 +17,12 @@ struct Puppet {
   Duration lease{};           // 0: others register it
   std::vector<Status> moods;  // ok: it serves the call; timed_out: it says nothing
 
+  using Messages = Handled<Call, Booking>;
+  using Timers = Handled<RenewInterval>;
   void on_start(ServiceContext& context, std::span<const ServiceProtocol::Record> disk) const;
-  void on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer) const;
-  void on_message(ServiceContext& context, NodeId from,
-                  const ServiceProtocol::Message& message) const;
+  void handle(ServiceContext& context, const RenewInterval& timer) const;
+  void handle(ServiceContext& context, NodeId from, const Call& message) const;
+  void handle(ServiceContext& context, NodeId from, const Booking& message) const;
 };
 DSYS_DESCRIBE(Puppet, registry, registration, lease, moods)
 

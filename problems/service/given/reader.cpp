@@ -9,44 +9,41 @@ void Reader::on_start(ServiceContext& context,
 }
 
 // Whatever it waits for, it asks for it again: messages may be lost.
-void Reader::on_timer(ServiceContext& context, const ServiceProtocol::Timer& /*timer*/) const {
+void Reader::handle(ServiceContext& context, const NextQuestion& /*timer*/) const {
   context.set_timer(NextQuestion{}, pause);
   if (watched == 0) return context.send(registry.node, next);
   context.send(registry.node, Watch{next.service, watched});
 }
 
-void Reader::on_message(ServiceContext& context, NodeId /*from*/,
-                        const ServiceProtocol::Message& message) {
-  if (const auto* const part = message.as<Instances>()) {
-    take(context, *part);
-  } else if (const auto* const changes = message.as<Changes>()) {
-    if (changes->since != watched || changes->revision <= watched) return;
-    for (const Instance& one : changes->joined) context.note("hears of {}", one.id);
-    for (const InstanceId& id : changes->left) context.note("hears that {} is gone", id);
-    watch(context, changes->revision);
-  } else if (const auto* const compacted = message.as<Compacted>()) {
-    context.note("hears that revision {} is not kept: reads the list anew", compacted->revision);
-    told.clear();
-    begin_anew();
-  }
+void Reader::handle(ServiceContext& context, NodeId /*from*/, const Changes& message) {
+  if (message.since != watched || message.revision <= watched) return;
+  for (const Instance& one : message.joined) context.note("hears of {}", one.id);
+  for (const InstanceId& id : message.left) context.note("hears that {} is gone", id);
+  watch(context, message.revision);
 }
 
-void Reader::take(ServiceContext& context, const Instances& part) {
-  const bool is_next = watched == 0 && (next.revision == 0 || part.revision == next.revision);
+void Reader::handle(ServiceContext& context, NodeId /*from*/, const Compacted& message) {
+  context.note("hears that revision {} is not kept: reads the list anew", message.revision);
+  told.clear();
+  begin_anew();
+}
+
+void Reader::handle(ServiceContext& context, NodeId /*from*/, const Instances& message) {
+  const bool is_next = watched == 0 && (next.revision == 0 || message.revision == next.revision);
   if (!is_next) return;
-  const std::string names = names_of(part.instances);
+  const std::string names = names_of(message.instances);
   if (names != told) {
-    context.note("finds {} for {}, at revision {}{}", names, next.service, part.revision,
-                 part.is_last ? "" : "; more follow");
+    context.note("finds {} for {}, at revision {}{}", names, next.service, message.revision,
+                 message.is_last ? "" : "; more follow");
   }
   told = names;
-  if (!part.is_last && !part.instances.empty()) {
-    next.revision = part.revision;
-    next.after = part.instances.back().id;
+  if (!message.is_last && !message.instances.empty()) {
+    next.revision = message.revision;
+    next.after = message.instances.back().id;
     return;
   }
   begin_anew();
-  if (watches && part.revision != 0) watch(context, part.revision);
+  if (watches && message.revision != 0) watch(context, message.revision);
 }
 
 void Reader::watch(ServiceContext& context, Revision revision) {

@@ -2,6 +2,7 @@
 // reads it again.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/service/messages.hpp"
 
 #include <span>
@@ -21,11 +22,14 @@ struct Reader {
   Revision watched = 0;  // 0: it reads
   std::string told;      // what it has found last
 
+  using Messages = Handled<Changes, Compacted, Instances>;
+  using Timers = Handled<NextQuestion>;
   void on_start(ServiceContext& context, std::span<const ServiceProtocol::Record> disk) const;
-  void on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer) const;
-  void on_message(ServiceContext& context, NodeId from, const ServiceProtocol::Message& message);
+  void handle(ServiceContext& context, const NextQuestion& timer) const;
+  void handle(ServiceContext& context, NodeId from, const Changes& message);
+  void handle(ServiceContext& context, NodeId from, const Compacted& message);
+  void handle(ServiceContext& context, NodeId from, const Instances& message);
 
-  void take(ServiceContext& context, const Instances& part);
   void watch(ServiceContext& context, Revision revision);
   void begin_anew();
 };

@@ -11,12 +11,13 @@ void User::on_start(ServiceContext& context,
   context.set_timer(Tally{}, until_fired);
 }
 
-void User::on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer) {
-  if (timer.is<Tally>()) {
-    context.note("counts: {} requests were served, {} failed", answers - errors, errors);
-    answers = errors = 0;
-    return context.set_timer(Tally{}, until_fired);
-  }
+void User::handle(ServiceContext& context, const Tally& /*timer*/) {
+  context.note("counts: {} requests were served, {} failed", answers - errors, errors);
+  answers = errors = 0;
+  context.set_timer(Tally{}, until_fired);
+}
+
+void User::handle(ServiceContext& context, const NextQuestion& /*timer*/) {
   for (std::uint32_t i = 0; i < requests_each; ++i) ask(context, sent++, 1);
   const auto ago = static_cast<std::uint32_t>(insists ? 1 + context.random().below(8) : sent);
   if (ago < sent) ask(context, sent - ago, 1 + ago);
@@ -33,15 +34,12 @@ void User::ask(ServiceContext& context, std::uint32_t place, std::uint32_t attem
   context.send(asks, call);
 }
 
-void User::on_message(ServiceContext& context, NodeId /*from*/,
-                      const ServiceProtocol::Message& message) {
-  const auto* const answer = message.as<CallReply>();
-  if (answer == nullptr) return;
+void User::handle(ServiceContext& context, NodeId /*from*/, const CallReply& message) {
   ++answers;
-  if (!is_failure(answer->status)) return;
+  if (!is_failure(message.status)) return;
   ++errors;
   if (errors > 1) return;  // the others are in its tally
-  context.note("gets an error: request {} is {}", answer->request, enumerator_name(answer->status));
+  context.note("gets an error: request {} is {}", message.request, enumerator_name(message.status));
 }
 
 }  // namespace dsys::service

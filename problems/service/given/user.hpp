@@ -1,6 +1,7 @@
 // A user: it sends requests at its own pace, whether or not the ones before are answered.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/service/messages.hpp"
 
 #include <cstdint>
@@ -31,9 +32,12 @@ struct User {
   std::uint32_t answers = 0;  // since its last tally
   std::uint32_t errors = 0;   // among them
 
+  using Messages = Handled<CallReply>;
+  using Timers = Handled<Tally, NextQuestion>;
   void on_start(ServiceContext& context, std::span<const ServiceProtocol::Record> disk) const;
-  void on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer);
-  void on_message(ServiceContext& context, NodeId from, const ServiceProtocol::Message& message);
+  void handle(ServiceContext& context, const Tally& timer);
+  void handle(ServiceContext& context, const NextQuestion& timer);
+  void handle(ServiceContext& context, NodeId from, const CallReply& message);
 
   void ask(ServiceContext& context, std::uint32_t place, std::uint32_t attempt) const;
 };

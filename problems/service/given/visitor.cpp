@@ -12,7 +12,7 @@ void Visitor::on_start(ServiceContext& context,
   context.set_timer(NextQuestion{}, pause);
 }
 
-void Visitor::on_timer(ServiceContext& context, const ServiceProtocol::Timer& /*timer*/) {
+void Visitor::handle(ServiceContext& context, const NextQuestion& /*timer*/) {
   Random& random = context.random();
   ++said;
   context.set_timer(NextQuestion{}, random.exponential(pause));
@@ -23,12 +23,12 @@ void Visitor::on_timer(ServiceContext& context, const ServiceProtocol::Timer& /*
   context.send(registry.node, Deregistration{one.instance.id});
 }
 
-void Visitor::on_message(ServiceContext& /*context*/, NodeId /*from*/,
-                         const ServiceProtocol::Message& message) {
-  Watch one;
-  if (const auto* const list = message.as<Instances>()) one = {list->service, list->revision};
-  if (const auto* const news = message.as<Changes>()) one = {news->service, news->revision};
-  if (one.revision != 0) heard.push_back(one);
+void Visitor::handle(ServiceContext& /*context*/, NodeId /*from*/, const Instances& message) {
+  if (message.revision != 0) heard.push_back({message.service, message.revision});
+}
+
+void Visitor::handle(ServiceContext& /*context*/, NodeId /*from*/, const Changes& message) {
+  if (message.revision != 0) heard.push_back({message.service, message.revision});
 }
 
 // One name of a service begins with the other, and so do ids: p1.1 and p1.10. Both services are

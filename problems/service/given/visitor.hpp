@@ -3,6 +3,7 @@
 // visitors speak of the same ids, so each order of their messages comes about.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/service/messages.hpp"
 
 #include <cstdint>
@@ -27,9 +28,12 @@ struct Visitor {
   std::uint32_t said = 0;
   std::vector<Watch> heard;  // services and revisions, the latest last
 
+  using Messages = Handled<Instances, Changes>;
+  using Timers = Handled<NextQuestion>;
   void on_start(ServiceContext& context, std::span<const ServiceProtocol::Record> disk) const;
-  void on_timer(ServiceContext& context, const ServiceProtocol::Timer& timer);
-  void on_message(ServiceContext& context, NodeId from, const ServiceProtocol::Message& message);
+  void handle(ServiceContext& context, const NextQuestion& timer);
+  void handle(ServiceContext& context, NodeId from, const Instances& message);
+  void handle(ServiceContext& context, NodeId from, const Changes& message);
 
   Registration somebody(Random& random) const;
   ServiceProtocol::Message question(Random& random, const Registration& about) const;

@@ -40,24 +40,26 @@ void Client::on_start(BankContext& context, std::span<const Record> /*disk*/) {
   context.set_timer(NextTransfer{}, first_after);
 }
 
-void Client::on_timer(BankContext& context, const Timer& timer) {
-  if (timer.is<NextTransfer>()) return begin_next(context);
+void Client::handle(BankContext& context, const NextTransfer& /*timer*/) {
+  begin_next(context);
+}
+
+void Client::handle(BankContext& context, const RequestTimeout& /*timer*/) {
   if (wanted.empty()) return;
   const bool is_first = !std::exchange(has_complained, true);
   if (tells && is_first) context.note("hears nothing, and asks again, and again");
   ask(context);
 }
 
-void Client::on_message(BankContext& context, NodeId /*from*/, const Message& message) {
-  if (wanted.empty()) return;
-  if (const auto* const begun = message.as<BeginReply>()) {
-    const bool is_expected = begun->call == call && transaction == 0;
-    if (!is_expected) return;
-    transaction = begun->transaction;
-    ask(context);
-  } else if (const auto* const reply = message.as<TransferReply>()) {
-    if (reply->transaction == transaction) take_answer(context, *reply);
-  }
+void Client::handle(BankContext& context, NodeId /*from*/, const BeginReply& message) {
+  const bool is_expected = !wanted.empty() && message.call == call && transaction == 0;
+  if (!is_expected) return;
+  transaction = message.transaction;
+  ask(context);
+}
+
+void Client::handle(BankContext& context, NodeId /*from*/, const TransferReply& message) {
+  if (!wanted.empty() && message.transaction == transaction) take_answer(context, message);
 }
 
 void Client::begin_next(BankContext& context) {

@@ -1,6 +1,7 @@
 // A client of the bank: it wants one transfer after the other, and waits for the answer to each.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/transactions/messages.hpp"
 
 #include <cstdint>
@@ -19,8 +20,6 @@ DSYS_DESCRIBE(Transfer, changes)
 // as long as it takes. What is aborted is not tried again. A client never crashes.
 struct Client {
   using Record = BankProtocol::Record;
-  using Message = BankProtocol::Message;
-  using Timer = BankProtocol::Timer;
 
   // --- Given at the start ---
   NodeId coordinator{};
@@ -40,9 +39,13 @@ struct Client {
   std::vector<Change> wanted;     // empty: nothing is open
   bool has_complained = false;    // that it hears nothing: once is enough for the story
 
+  using Messages = Handled<BeginReply, TransferReply>;
+  using Timers = Handled<NextTransfer, RequestTimeout>;
   void on_start(BankContext& context, std::span<const Record> disk);
-  void on_timer(BankContext& context, const Timer& timer);
-  void on_message(BankContext& context, NodeId from, const Message& message);
+  void handle(BankContext& context, const NextTransfer& timer);
+  void handle(BankContext& context, const RequestTimeout& timer);
+  void handle(BankContext& context, NodeId from, const BeginReply& message);
+  void handle(BankContext& context, NodeId from, const TransferReply& message);
 
   void begin_next(BankContext& context);
   void ask(BankContext& context);

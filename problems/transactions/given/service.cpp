@@ -52,10 +52,8 @@ void Service::on_start(BankContext& context, std::span<const BankProtocol::Recor
   for (const auto& [transaction, all] : steps) tell_reserved(context, transaction);
 }
 
-void Service::on_timer(BankContext& context, const BankProtocol::Timer& timer) {
-  const auto* const expired = timer.as<InquiryInterval>();
-  DSYS_INVARIANT(expired != nullptr);
-  tell_reserved(context, expired->transaction);
+void Service::handle(BankContext& context, const InquiryInterval& timer) {
+  tell_reserved(context, timer.transaction);
 }
 
 void Service::handle(BankContext& context, NodeId from, const StepRequest& message) {

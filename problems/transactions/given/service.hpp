@@ -2,6 +2,7 @@
 // a local transaction of its own. It knows nothing of the whole.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/transactions/bank.hpp"
 
 #include <cstdint>
@@ -30,11 +31,10 @@ struct Service {
   Accounts accounts;
   std::map<TransactionId, std::map<std::uint32_t, Step>> steps;
 
+  using Messages = Handled<StepRequest>;
+  using Timers = Handled<InquiryInterval>;
   void on_start(BankContext& context, std::span<const BankProtocol::Record> disk);
-  void on_timer(BankContext& context, const BankProtocol::Timer& timer);
-  void on_message(BankContext& context, NodeId from, const BankProtocol::Message& message) {
-    give(*this, context, from, message);
-  }
+  void handle(BankContext& context, const InquiryInterval& timer);
   void handle(BankContext& context, NodeId from, const StepRequest& message);
 
   Result judge(const Step& step, Action action) const;

@@ -42,7 +42,7 @@ void Server::on_start(LockContext& context, std::span<const Record> disk) {
                                            : election_timeout + rank_of(context.self(), 150ms));
 }
 
-void Server::expire(LockContext& context, const ElectionTimeout& /*timer*/) {
+void Server::handle(LockContext& context, const ElectionTimeout& /*timer*/) {
   if (role == Role::leading) return;
   look_for_leader(context);
 }
@@ -242,7 +242,7 @@ void Server::commit_up_to(LockContext& context, Zxid zxid) {
 
 // --- The leader's watch over sessions and followers ---
 
-void Server::expire(LockContext& context, const HeartbeatInterval& /*timer*/) {
+void Server::handle(LockContext& context, const HeartbeatInterval& /*timer*/) {
   if (role != Role::leading) return;
   if (!has_majority(context)) return look_for_leader(context);
   for (const NodeId peer : peers(context)) {
@@ -297,7 +297,7 @@ void Server::touch(LockContext& context, SessionId session) {
   context.set_timer(SessionExpiry{session}, rounded - context.now());
 }
 
-void Server::expire(LockContext& context, const SessionExpiry& timer) {
+void Server::handle(LockContext& context, const SessionExpiry& timer) {
   const bool is_due = role == Role::leading && tree.sessions.contains(timer.session) &&
                       !ending.contains(timer.session);
   if (!is_due) return;
@@ -310,7 +310,7 @@ void Server::expire(LockContext& context, const SessionExpiry& timer) {
                   .operations = {}});
 }
 
-void Server::expire(LockContext& context, const ContainerCheck& /*timer*/) {
+void Server::handle(LockContext& context, const ContainerCheck& /*timer*/) {
   if (role != Role::leading) return;
   context.set_timer(ContainerCheck{}, config.container_check);
   for (const std::string& path : tree.empty_containers()) {

@@ -11,15 +11,7 @@ void Resource::on_start(LockContext& /*context*/, std::span<const Record> disk) 
   }
 }
 
-void Resource::on_message(LockContext& context, NodeId from, const Message& message) {
-  if (const auto* const asked = message.as<ReadRequest>()) {
-    read(context, from, *asked);
-  } else if (const auto* const told = message.as<WriteRequest>()) {
-    write(context, from, *told);
-  }
-}
-
-void Resource::read(LockContext& context, NodeId from, const ReadRequest& message) {
+void Resource::handle(LockContext& context, NodeId from, const ReadRequest& message) {
   if (!rules->accepts(message.token, highest_token)) {
     return refuse(context, from, {from, message.call, Access::read, message.token, highest_token});
   }
@@ -33,7 +25,7 @@ void Resource::read(LockContext& context, NodeId from, const ReadRequest& messag
 }
 
 // Check and effect are one step: nothing comes between them.
-void Resource::write(LockContext& context, NodeId from, const WriteRequest& message) {
+void Resource::handle(LockContext& context, NodeId from, const WriteRequest& message) {
   if (!rules->accepts(message.token, highest_token)) {
     return refuse(context, from, {from, message.call, Access::write, message.token, highest_token});
   }

@@ -2,6 +2,7 @@
 // request, reads included, and refuses those that are lower than the highest it has served.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/zklock/messages.hpp"
 #include "problems/zklock/rules.hpp"
 
@@ -20,8 +21,6 @@ DSYS_DESCRIBE(LatestWrite, token, call)
 
 struct Resource {
   using Record = LockProtocol::Record;
-  using Message = LockProtocol::Message;
-  using Timer = LockProtocol::Timer;
 
   // --- Given at the start ---
   const Rules* rules = &reference_rules;
@@ -31,12 +30,12 @@ struct Resource {
   Zxid highest_token = 0;
   std::map<NodeId, LatestWrite> writes;
 
+  using Messages = Handled<ReadRequest, WriteRequest>;
+  using Timers = Handled<>;
   void on_start(LockContext& context, std::span<const Record> disk);
-  void on_timer(LockContext& /*context*/, const Timer& /*timer*/) {}  // it sets none
-  void on_message(LockContext& context, NodeId from, const Message& message);
+  void handle(LockContext& context, NodeId from, const ReadRequest& message);
+  void handle(LockContext& context, NodeId from, const WriteRequest& message);
 
-  void read(LockContext& context, NodeId from, const ReadRequest& message);
-  void write(LockContext& context, NodeId from, const WriteRequest& message);
   void refuse(LockContext& context, NodeId from, const Refused& refused);
   void learn(LockContext& context, Zxid token);
 };

@@ -4,6 +4,7 @@
 #include "problems/zklock/rules.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <type_traits>
 #include <utility>
 
@@ -18,18 +19,34 @@ constexpr bool is_request =
     is_one_of<T, PingRequest, CloseSessionRequest, CreateRequest, DeleteRequest, SetDataRequest,
               MultiRequest, SyncRequest, ExistsRequest, GetDataRequest, GetChildrenRequest>;
 
+// None: it is no request that comes over a client's connection.
+std::optional<Call> call_of_request(const LockProtocol::Message& message) {
+  return message.visit([]<typename One>(const One& one) -> std::optional<Call> {
+    if constexpr (is_request<One>) return one.call;
+    return std::nullopt;
+  });
+}
+
 }  // namespace
 
+// A client's request comes to its handler over a connection, and in its turn.
 void Server::on_message(LockContext& context, NodeId from, const Message& message) {
-  const auto take = [&](const auto& received) {
-    using Received = std::decay_t<decltype(received)>;
-    if constexpr (is_request<Received>) {
-      receive(context, from, received);
-    } else {
-      handle(context, from, received);
-    }
-  };
-  message.visit(take);
+  const std::optional<Call> call = call_of_request(message);
+  if (!call) return give(*this, context, from, message);
+  const auto found = connections.find(from);
+  if (found == connections.end()) return context.send(from, ConnectionClosed{*call});
+  if (!is_serving(context)) return close_connection(context, from);
+  Connection& connection = found->second;
+  if (*call <= connection.last_call) return;
+  connection.last_call = *call;
+  hear_of(context, connection.session);
+  // What a client asks after a write is answered after the write.
+  const bool may_overtake = message.is<PingRequest>();
+  if (connection.awaited != 0 && !may_overtake) {
+    connection.queued.push_back(message);
+  } else {
+    give(*this, context, from, message);
+  }
 }
 
 // --- Connections and sessions ---
@@ -101,24 +118,6 @@ void Server::close_all_connections(LockContext& context) {
   heard_of.clear();
 }
 
-template <typename Request>
-void Server::receive(LockContext& context, NodeId from, const Request& message) {
-  const auto found = connections.find(from);
-  if (found == connections.end()) return context.send(from, ConnectionClosed{message.call});
-  if (!is_serving(context)) return close_connection(context, from);
-  Connection& connection = found->second;
-  if (message.call <= connection.last_call) return;
-  connection.last_call = message.call;
-  hear_of(context, connection.session);
-  // What a client asks after a write is answered after the write.
-  constexpr bool may_overtake = std::is_same_v<Request, PingRequest>;
-  if (connection.awaited != 0 && !may_overtake) {
-    connection.queued.emplace_back(message);
-  } else {
-    serve(context, from, message);
-  }
-}
-
 void Server::hear_of(LockContext& context, SessionId session) {
   if (role == Role::leading) {
     touch(context, session);
@@ -129,11 +128,11 @@ void Server::hear_of(LockContext& context, SessionId session) {
 
 // --- Reads, and what is answered at once ---
 
-void Server::serve(LockContext& context, NodeId from, const PingRequest& message) {
+void Server::handle(LockContext& context, NodeId from, const PingRequest& message) {
   context.send(from, PingResponse{message.call, tree.zxid, connections.at(from).events});
 }
 
-void Server::serve(LockContext& context, NodeId from, const ExistsRequest& message) {
+void Server::handle(LockContext& context, NodeId from, const ExistsRequest& message) {
   const Znode* const znode = tree.find(message.path);
   if (message.watch) watch(from, WatchKind::node, message.path);
   context.send(from, ExistsResponse{.call = message.call,
@@ -142,7 +141,7 @@ void Server::serve(LockContext& context, NodeId from, const ExistsRequest& messa
                                     .stat = znode == nullptr ? Stat{} : znode->stat});
 }
 
-void Server::serve(LockContext& context, NodeId from, const GetDataRequest& message) {
+void Server::handle(LockContext& context, NodeId from, const GetDataRequest& message) {
   const Znode* const znode = tree.find(message.path);
   if (message.watch && znode != nullptr) watch(from, WatchKind::node, message.path);
   context.send(from, GetDataResponse{.call = message.call,
@@ -152,7 +151,7 @@ void Server::serve(LockContext& context, NodeId from, const GetDataRequest& mess
                                      .stat = znode == nullptr ? Stat{} : znode->stat});
 }
 
-void Server::serve(LockContext& context, NodeId from, const GetChildrenRequest& message) {
+void Server::handle(LockContext& context, NodeId from, const GetChildrenRequest& message) {
   const Znode* const znode = tree.find(message.path);
   if (message.watch && znode != nullptr) watch(from, WatchKind::children, message.path);
   context.send(from, GetChildrenResponse{.call = message.call,
@@ -171,16 +170,16 @@ void Server::watch(NodeId client, WatchKind kind, const std::string& path) {
 
 // --- Writes: ordered first ---
 
-void Server::serve(LockContext& context, NodeId from, const CloseSessionRequest& message) {
+void Server::handle(LockContext& context, NodeId from, const CloseSessionRequest& message) {
   submit(context, from, message.call, RequestKind::close_session, {});
 }
 
-void Server::serve(LockContext& context, NodeId from, const CreateRequest& message) {
+void Server::handle(LockContext& context, NodeId from, const CreateRequest& message) {
   submit(context, from, message.call, RequestKind::create,
          {{OperationKind::create, message.path, message.data, message.mode}});
 }
 
-void Server::serve(LockContext& context, NodeId from, const DeleteRequest& message) {
+void Server::handle(LockContext& context, NodeId from, const DeleteRequest& message) {
   submit(context, from, message.call, RequestKind::remove,
          {{.operation = OperationKind::remove,
            .path = message.path,
@@ -188,7 +187,7 @@ void Server::serve(LockContext& context, NodeId from, const DeleteRequest& messa
            .version = message.version}});
 }
 
-void Server::serve(LockContext& context, NodeId from, const SetDataRequest& message) {
+void Server::handle(LockContext& context, NodeId from, const SetDataRequest& message) {
   submit(context, from, message.call, RequestKind::set_data,
          {{.operation = OperationKind::set_data,
            .path = message.path,
@@ -196,11 +195,11 @@ void Server::serve(LockContext& context, NodeId from, const SetDataRequest& mess
            .version = message.version}});
 }
 
-void Server::serve(LockContext& context, NodeId from, const MultiRequest& message) {
+void Server::handle(LockContext& context, NodeId from, const MultiRequest& message) {
   submit(context, from, message.call, RequestKind::multi, message.operations);
 }
 
-void Server::serve(LockContext& context, NodeId from, const SyncRequest& message) {
+void Server::handle(LockContext& context, NodeId from, const SyncRequest& message) {
   submit(context, from, message.call, RequestKind::sync, {});
 }
 
@@ -305,11 +304,7 @@ void Server::serve_queued(LockContext& context, NodeId client) {
     if (connection.awaited != 0 || connection.queued.empty()) return;
     const Message next = connection.queued.front();
     connection.queued.erase(connection.queued.begin());
-    const auto take = [&](const auto& request) {
-      using Request = std::decay_t<decltype(request)>;
-      if constexpr (is_request<Request>) serve(context, client, request);
-    };
-    next.visit(take);
+    give(*this, context, client, next);
   }
 }
 

@@ -18,6 +18,7 @@
 //   4. A session has one connection: what comes over an earlier one changes nothing.
 #pragma once
 
+#include "common/core/give.hpp"
 #include "problems/zklock/given/tree.hpp"
 #include "problems/zklock/messages.hpp"
 
@@ -65,7 +66,6 @@ DSYS_DESCRIBE(SessionOwner, server, last_call)
 struct Server {
   using Record = LockProtocol::Record;
   using Message = LockProtocol::Message;
-  using Timer = LockProtocol::Timer;
 
   // --- Given at the start ---
   LockConfig config;
@@ -96,11 +96,14 @@ struct Server {
   std::map<SessionId, SessionOwner> owners;
   std::set<SessionId> ending;  // proposed to end
 
-  // --- The three entries ---
+  // --- What wakes it ---
+  using Messages = Handled<ConnectRequest, PingRequest, ExistsRequest, GetDataRequest,
+                           GetChildrenRequest, CloseSessionRequest, CreateRequest, DeleteRequest,
+                           SetDataRequest, MultiRequest, SyncRequest, LookingForLeader, Vote,
+                           NewLeader, JoinRequest, ForwardedRequest, Proposal, FollowerPing, Commit,
+                           LeaderPing, AttachRequest, AttachResponse, SessionMoved>;
+  using Timers = Handled<ElectionTimeout, HeartbeatInterval, SessionExpiry, ContainerCheck>;
   void on_start(LockContext& context, std::span<const Record> disk);
-  void on_timer(LockContext& context, const Timer& timer) {
-    timer.visit([&](const auto& expired) { expire(context, expired); });
-  }
   void on_message(LockContext& context, NodeId from, const Message& message);
 
   // --- Connections and sessions (store.cpp) ---
@@ -108,24 +111,22 @@ struct Server {
   void attach(LockContext& context, const AttachResponse& answer);
   void close_connection(LockContext& context, NodeId client);
   void close_all_connections(LockContext& context);
-  template <typename Request>
-  void receive(LockContext& context, NodeId from, const Request& message);
   void hear_of(LockContext& context, SessionId session);
 
   // --- Reads, and what is answered at once ---
-  void serve(LockContext& context, NodeId from, const PingRequest& message);
-  void serve(LockContext& context, NodeId from, const ExistsRequest& message);
-  void serve(LockContext& context, NodeId from, const GetDataRequest& message);
-  void serve(LockContext& context, NodeId from, const GetChildrenRequest& message);
+  void handle(LockContext& context, NodeId from, const PingRequest& message);
+  void handle(LockContext& context, NodeId from, const ExistsRequest& message);
+  void handle(LockContext& context, NodeId from, const GetDataRequest& message);
+  void handle(LockContext& context, NodeId from, const GetChildrenRequest& message);
   void watch(NodeId client, WatchKind kind, const std::string& path);
 
   // --- Writes: ordered first ---
-  void serve(LockContext& context, NodeId from, const CloseSessionRequest& message);
-  void serve(LockContext& context, NodeId from, const CreateRequest& message);
-  void serve(LockContext& context, NodeId from, const DeleteRequest& message);
-  void serve(LockContext& context, NodeId from, const SetDataRequest& message);
-  void serve(LockContext& context, NodeId from, const MultiRequest& message);
-  void serve(LockContext& context, NodeId from, const SyncRequest& message);
+  void handle(LockContext& context, NodeId from, const CloseSessionRequest& message);
+  void handle(LockContext& context, NodeId from, const CreateRequest& message);
+  void handle(LockContext& context, NodeId from, const DeleteRequest& message);
+  void handle(LockContext& context, NodeId from, const SetDataRequest& message);
+  void handle(LockContext& context, NodeId from, const MultiRequest& message);
+  void handle(LockContext& context, NodeId from, const SyncRequest& message);
   void submit(LockContext& context, NodeId client, Call call, RequestKind request,
               const std::vector<Operation>& operations);
 
@@ -151,7 +152,7 @@ struct Server {
   void win(LockContext& context);
   void lead(LockContext& context);
   void leave_role(LockContext& context);
-  void expire(LockContext& context, const ElectionTimeout& timer);
+  void handle(LockContext& context, const ElectionTimeout& timer);
 
   // --- One order ---
   void handle(LockContext& context, NodeId from, const ForwardedRequest& message);
@@ -172,15 +173,9 @@ struct Server {
   void touch(LockContext& context, SessionId session);
   std::optional<AttachResponse> judge(LockContext& context, NodeId server,
                                       const AttachRequest& request);
-  void expire(LockContext& context, const HeartbeatInterval& timer);
-  void expire(LockContext& context, const SessionExpiry& timer);
-  void expire(LockContext& context, const ContainerCheck& timer);
-
-  // Whatever else arrives is not for a server.
-  template <typename Other>
-  void handle(LockContext& /*context*/, NodeId /*from*/, const Other& /*message*/) {}
-  template <typename Other>
-  void expire(LockContext& /*context*/, const Other& /*timer*/) {}
+  void handle(LockContext& context, const HeartbeatInterval& timer);
+  void handle(LockContext& context, const SessionExpiry& timer);
+  void handle(LockContext& context, const ContainerCheck& timer);
 
   // --- Questions ---
   bool is_serving(const LockContext& context) const;
