@@ -35,7 +35,7 @@ class DatedNode final : public Node {
  private:
   template <typename Handler>
   static void with_date(AnyContext& context, Handler handler) {
-    Moment moment = context.moment();
+    auto moment = context.moment();
     moment.now = moment.wall_clock.time_since_epoch();
     AnyContext dated(moment, context.random(), context.effects());
     handler(dated);

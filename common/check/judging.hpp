@@ -8,14 +8,18 @@
 
 #include <array>
 #include <cstddef>
-#include <optional>
 #include <set>
 #include <string>
 
 namespace dsys::check {
 
-// Why a property is broken, or what was seen; none: it goes on.
-using Reason = std::optional<std::string>;
+// What `map[key]` would be, of a map that must stay as it is, as those of facts must.
+template <typename Map>
+const typename Map::mapped_type& value_at(const Map& map, const typename Map::key_type& key) {
+  static const typename Map::mapped_type none{};
+  const auto found = map.find(key);
+  return found == map.end() ? none : found->second;
+}
 
 inline bool is_crash(const Event& event) {
   return event.kind == EventKind::crash || event.kind == EventKind::power_loss;
@@ -57,6 +61,9 @@ class Roll {
 // Since when the nodes can work together without a disturbance: no fault, no crash, no start.
 class Calm {
  public:
+  static constexpr std::array heeds{EventKind::start,      EventKind::restart, EventKind::crash,
+                                    EventKind::power_loss, EventKind::lose,    EventKind::fault};
+
   void observe(const Event& event);
 
   Time since() const { return since_; }

@@ -38,12 +38,37 @@ Rank rank_of(std::string_view id) {
 }
 
 // What nodes ask of their timers, and what they note, is their own affair.
-bool is_seen_outside(const Event& event) {
-  return event.kind != EventKind::set_timer && event.kind != EventKind::cancel_timer &&
-         event.kind != EventKind::note;
+bool is_seen_outside(EventKind kind) {
+  return kind != EventKind::set_timer && kind != EventKind::cancel_timer && kind != EventKind::note;
 }
 
+class Lenient final : public Listener {
+ public:
+  Lenient(const Property& strict, Allowance allowance)
+      : Listener(Interest{}), strict_(strict), allowance_(std::move(allowance)) {}
+  Reason hear(const Event& event, Moment /*moment*/) override { return allowance_(event, strict_); }
+
+ private:
+  Judge strict_;
+  Allowance allowance_;
+};
+
 }  // namespace
+
+Property detail::property(PropertyKind kind, const Wording& words, void (*enter)(Clerk&)) {
+  return {{words.id, words.name, kind, words.sentence, words.source}, enter};
+}
+
+Property& allow(std::vector<Property>& properties, std::string_view id,
+                const Allowance& allowance) {
+  const auto found = std::find_if(properties.begin(), properties.end(),
+                                  [id](const Property& one) { return one.text.id == id; });
+  DSYS_ASSERT(found != properties.end());
+  found->enter = [strict = *found, allowance](Clerk& clerk) {
+    clerk.adopt(new Lenient(strict, allowance));
+  };
+  return *found;
+}
 
 std::vector<std::string_view> ids_of(const std::vector<Property>& properties, PropertyKind kind,
                                      const std::vector<std::string_view>& others) {
@@ -66,42 +91,95 @@ std::vector<Property> in_order(const std::vector<std::vector<Property>>& lists) 
   return all;
 }
 
+// --- Judge ---
+
+Reason Judge::observe(const Event& event) {
+  Reason first;
+  for (const Moment moment : {Moment::before, Moment::after}) {
+    for (const Clerk::Entry& one : clerk_.entries()) {
+      if (!one.listener->heeds(event.kind, moment)) continue;
+      Reason reason = one.listener->hear(event, moment);
+      if (!first) first = std::move(reason);
+    }
+  }
+  return first;
+}
+
+Reason Judge::finish(const Ending& ending) {
+  return clerk_.entries().back().listener->finish(ending);
+}
+
+std::unique_ptr<Judge> Judge::clone() const {
+  auto copy = std::make_unique<Judge>();
+  for (const Clerk::Entry& one : clerk_.entries()) {
+    if (!one.listener->copy_to(copy->clerk_)) return nullptr;
+  }
+  return copy;
+}
+
+void Judge::encode_to(std::string& out) const {
+  for (const Clerk::Entry& one : clerk_.entries()) one.listener->encode_to(out);
+}
+
+std::unique_ptr<Judge> Judge::renamed(const Renaming& names) const {
+  std::unique_ptr<Judge> copy = clone();
+  if (copy == nullptr) return nullptr;
+  for (const Clerk::Entry& one : copy->clerk_.entries()) {
+    if (!one.listener->rename(names)) return nullptr;
+  }
+  return copy;
+}
+
 // --- Monitor ---
 
 Monitor::Monitor(const std::vector<Property>& properties) {
   for (const Property& one : properties) {
-    open_.push_back({one.make_judge(), verdicts_.size()});
+    one.enter(clerk_);
+    judges_.push_back(clerk_.entries().back().listener.get());
     verdicts_.push_back({.text = one.text,
                          .outcome = one.text.kind == PropertyKind::sometimes
                                         ? Verdict::Outcome::not_seen
                                         : Verdict::Outcome::holds,
                          .reason = {}});
   }
-}
-
-template <typename Ask>
-void Monitor::ask_each(std::uint64_t event, Time time, Ask&& ask) {
-  bool any_decided = false;
-  for (Open& one : open_) {
-    const std::optional<std::string> reason = ask(*one.judge);
-    if (!reason) continue;
-    decide(verdicts_[one.verdict], *reason, event, time);
-    one.judge.reset();
-    any_decided = true;
+  for (std::size_t place = 0; place < turns_.size(); ++place) {
+    const auto kind = static_cast<EventKind>(place);
+    if (!is_seen_outside(kind)) continue;
+    for (const Moment moment : {Moment::before, Moment::after}) {
+      for (const Clerk::Entry& one : clerk_.entries()) {
+        if (one.listener->heeds(kind, moment))
+          turns_[place].push_back({one.listener.get(), moment});
+      }
+    }
   }
-  if (any_decided) std::erase_if(open_, [](const Open& one) { return one.judge == nullptr; });
 }
 
 void Monitor::observe(const Event& event) {
-  if (!is_seen_outside(event)) return;
-  ask_each(event.number, event.time, [&](Judge& judge) { return judge.observe(event); });
+  for (const Turn& turn : turns_.at(static_cast<std::size_t>(event.kind))) {
+    if (turn.listener == nullptr) continue;
+    const Reason reason = turn.listener->hear(event, turn.moment);
+    if (reason) decide(turn.listener, *reason, event.number, event.time);
+  }
 }
 
 void Monitor::finish(const Ending& ending) {
-  ask_each(0, ending.time, [&](Judge& judge) { return judge.finish(ending); });
+  for (Listener* const judge : judges_) {
+    const Reason reason = judge == nullptr ? std::nullopt : judge->finish(ending);
+    if (reason) decide(judge, *reason, 0, ending.time);
+  }
 }
 
-void Monitor::decide(Verdict& verdict, std::string_view reason, std::uint64_t event, Time time) {
+void Monitor::decide(const Listener* judge, std::string_view reason, std::uint64_t event,
+                     Time time) {
+  const auto place = std::find(judges_.begin(), judges_.end(), judge);
+  DSYS_ASSERT(place != judges_.end());  // a fact gives no reasons
+  *place = nullptr;
+  for (std::vector<Turn>& turns : turns_) {
+    for (Turn& turn : turns) {
+      if (turn.listener == judge) turn.listener = nullptr;
+    }
+  }
+  Verdict& verdict = verdicts_[static_cast<std::size_t>(place - judges_.begin())];
   const bool is_sometimes = verdict.text.kind == PropertyKind::sometimes;
   verdict.outcome = is_sometimes ? Verdict::Outcome::seen : Verdict::Outcome::broken;
   verdict.reason = printable_line(reason, reason.size());  // with what a program has said

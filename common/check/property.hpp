@@ -2,18 +2,20 @@
 // history, crashes. Never by a node's fields, so that a learner's program is judged by the same
 // code as the reference.
 //
-// A property's state is a plain value with
-//   std::optional<std::string> observe(const Event&)   the reason, at the event that breaks it
-//   std::optional<std::string> finish(const Ending&)      optional; what was still owed at the end
+// A property's state is a plain struct that names the facts it needs (clerk.hpp), with
+//   Reason observe(const Event&)   the reason, at the event that breaks it; or observe_before
+//   Reason finish(const Ending&)   optional; what was still owed at the end
 // A `sometimes` property turns this around: observe returns what was seen, once it is seen. It
 // stands beside the others so that none of them holds only because nothing happened.
 #pragma once
 
-#include "common/core/encode.hpp"
+#include "common/check/clerk.hpp"
 #include "common/core/rename.hpp"
 #include "common/trace/event.hpp"
 
+#include <array>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,12 +28,6 @@ enum class PropertyKind : std::uint8_t { always, sometimes, eventually };
 
 std::string_view to_string(PropertyKind kind);
 
-// How a run ended.
-struct Ending {
-  Time time{};
-  bool exhausted = false;  // it would not have ended by itself: a storm
-};
-
 struct PropertyText {
   std::string_view id;    // RF-S1
   std::string_view name;  // Election Safety
@@ -40,69 +36,31 @@ struct PropertyText {
   std::string_view source;    // the paper's section, or the system's page
 };
 
+// A property before a run: its text, and what gives a clerk its state, as the last entry.
+struct Property {
+  PropertyText text;
+  std::function<void(Clerk&)> enter;
+};
+
+// One property alone, with a clerk of its own who keeps just the facts that it names.
 class Judge {
  public:
   Judge() = default;
-  Judge(const Judge&) = delete;
-  Judge& operator=(const Judge&) = delete;
-  virtual ~Judge() = default;
+  explicit Judge(const Property& property) { property.enter(clerk_); }
 
-  virtual std::optional<std::string> observe(const Event& event) = 0;
-  virtual std::optional<std::string> finish(const Ending& ending) = 0;
+  Reason observe(const Event& event);
+  Reason finish(const Ending& ending);
 
   // A judge in the same state, and that state as bytes, equal exactly for equal states. Null from
   // one that no search carries along.
-  virtual std::unique_ptr<Judge> clone() const = 0;
-  virtual void encode_to(std::string& out) const = 0;
+  std::unique_ptr<Judge> clone() const;
+  void encode_to(std::string& out) const;
 
   // The judge as it would be if some nodes had each other's names. Null if its state is not seen.
-  virtual std::unique_ptr<Judge> renamed(const Renaming& names) const = 0;
-};
-
-// A property before a run: its text, and how to make a judge for one run.
-struct Property {
-  PropertyText text;
-  std::unique_ptr<Judge> (*make_judge)() = nullptr;
-};
-
-// Whether a search may carry the judge along: then it is copied, compared and renamed.
-enum class Searched : bool { no, yes };
-
-template <typename State, Searched searched>
-class StateJudge final : public Judge {
- public:
-  std::optional<std::string> observe(const Event& event) override { return state_.observe(event); }
-  std::optional<std::string> finish(const Ending& ending) override {
-    if constexpr (requires { state_.finish(ending); }) {
-      return state_.finish(ending);
-    } else {
-      return std::nullopt;
-    }
-  }
-  std::unique_ptr<Judge> clone() const override {
-    if constexpr (searched == Searched::yes) {
-      auto copy = std::make_unique<StateJudge>();
-      copy->state_ = state_;
-      return copy;
-    } else {
-      return nullptr;
-    }
-  }
-  void encode_to([[maybe_unused]] std::string& out) const override {
-    if constexpr (searched == Searched::yes) encode(out, state_);
-  }
-  std::unique_ptr<Judge> renamed([[maybe_unused]] const Renaming& names) const override {
-    if constexpr (searched == Searched::yes && is_renameable<State>()) {
-      auto copy = std::make_unique<StateJudge>();
-      copy->state_ = dsys::renamed(state_, names);
-      return copy;
-    } else {
-      return nullptr;
-    }
-  }
+  std::unique_ptr<Judge> renamed(const Renaming& names) const;
 
  private:
-  State state_{};
+  Clerk clerk_;
 };
 
 // What a property says; its kind is the function that makes it.
@@ -115,12 +73,23 @@ struct Wording {
 
 namespace detail {
 
+Property property(PropertyKind kind, const Wording& words, void (*enter)(Clerk&));
+
 template <typename State, Searched searched>
 Property property(PropertyKind kind, const Wording& words) {
-  return {
-      {words.id, words.name, kind, words.sentence, words.source},
-      []() -> std::unique_ptr<Judge> { return std::make_unique<StateJudge<State, searched>>(); }};
+  return property(kind, words, [](Clerk& clerk) { clerk.add<State, searched>(); });
 }
+
+template <typename Output, typename Tell>
+struct OutputIsSeen {
+  static constexpr std::array heeds{EventKind::emit};
+
+  static Reason observe(const Event& event) {
+    const auto* const output = output_of<Output>(event);
+    if (output == nullptr) return std::nullopt;
+    return Tell{}(event.node, *output);
+  }
+};
 
 }  // namespace detail
 
@@ -148,15 +117,16 @@ Property sometimes(std::string_view id, std::string_view name, std::string_view 
 template <typename Output, typename Tell>
 Property seen(std::string_view id, std::string_view name, std::string_view sentence,
               Tell /*tell*/) {
-  struct State {
-    static std::optional<std::string> observe(const Event& event) {
-      const auto* const output = output_of<Output>(event);
-      if (output == nullptr) return std::nullopt;
-      return Tell{}(event.node, *output);
-    }
-  };
-  return sometimes<State>(id, name, sentence);
+  return sometimes<detail::OutputIsSeen<Output, Tell>>(id, name, sentence);
 }
+
+// Stands between a run and the strict judge of a property, where a real system cannot be held to
+// all that a simulated one is: it shows that judge what it sees fit. Each run gets a copy.
+using Allowance = std::function<Reason(const Event& event, Judge& strict)>;
+
+// The property with this id, which must be there, is judged through the allowance from now on, and
+// owes nothing at the end of a run.
+Property& allow(std::vector<Property>& properties, std::string_view id, const Allowance& allowance);
 
 // The ids of all properties of a kind, and others: what a scenario judges.
 std::vector<std::string_view> ids_of(const std::vector<Property>& properties, PropertyKind kind,
@@ -191,16 +161,16 @@ class Monitor final : public Observer {
   bool any_broken() const { return broken_; }
 
  private:
-  struct Open {
-    std::unique_ptr<Judge> judge;
-    std::size_t verdict = 0;  // its place among them
+  struct Turn {
+    Listener* listener = nullptr;
+    Moment moment{};
   };
-  // Calls ask(judge) for each that has not decided.
-  template <typename Ask>
-  void ask_each(std::uint64_t event, Time time, Ask&& ask);
-  void decide(Verdict& verdict, std::string_view reason, std::uint64_t event, Time time);
+  void decide(const Listener* judge, std::string_view reason, std::uint64_t event, Time time);
 
-  std::vector<Open> open_;
+  Clerk clerk_;
+  std::vector<Listener*> judges_;  // in the order of the verdicts; null: it has decided
+  // For each kind of event who is shown it, in order.
+  std::array<std::vector<Turn>, static_cast<std::size_t>(EventKind::fault) + 1> turns_;
   std::vector<Verdict> verdicts_;
   bool broken_ = false;
 };

@@ -17,7 +17,7 @@ Explorer::Explorer(const Exploration& exploration, const Implementation& impleme
   Judges judges;
   for (const check::Property& one : properties) {
     DSYS_ASSERT(one.text.kind == check::PropertyKind::always);
-    judges.push_back(one.make_judge());
+    judges.push_back(std::make_unique<check::Judge>(one));
     DSYS_ASSERT(judges.back()->clone() != nullptr);  // it must say check::Searched::yes
   }
   if (reduces_.names) take_symmetric(judges);

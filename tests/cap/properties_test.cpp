@@ -46,6 +46,16 @@ TEST_CASE("CP-S1 sees new and then old, and forgives a write that may never have
   CHECK(court.asks(c2, n3, Action::get, "x", 0));
 }
 
+TEST_CASE("CP-S1 lets an old value be read only until a newer one is known") {
+  StoreCourt court("CP-S1", Mode::consistent);
+  CHECK_FALSE(court.asks(c1, n1, Action::put, "x", 1));
+  CHECK_FALSE(court.asks(c1, n1, Action::put, "x", 2, {}, Outcome::unknown));
+  CHECK_FALSE(court.asks(c2, n2, Action::get, "x", 0, {1}));
+  CHECK_FALSE(court.asks(c2, n2, Action::get, "x", 0, {2}));
+  CHECK(court.asks(c2, n3, Action::get, "x", 0, {1}));
+  CHECK(court.asks(c2, n3, Action::get, "y", 0, {1}));
+}
+
 TEST_CASE("CP-S1 says nothing about an available store") {
   StoreCourt court("CP-S1", Mode::available);
   CHECK_FALSE(court.asks(c1, n1, Action::put, "x", 1));

@@ -17,7 +17,7 @@ class Court {
  public:
   Court(const std::vector<check::Property>& properties, std::string_view id) {
     for (const check::Property& one : properties) {
-      if (one.text.id == id) judge_ = one.make_judge();
+      if (one.text.id == id) judge_ = std::make_unique<check::Judge>(one);
     }
     REQUIRE(judge_ != nullptr);
   }

@@ -7,7 +7,6 @@
 #include <chrono>
 #include <deque>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -105,35 +104,22 @@ class WithoutStalls {
   std::map<NodeId, std::deque<Question>> questions_;
 };
 
-// A property makes its judge by a plain function, so each id needs a type of its own.
-template <typename View, std::size_t place>
-struct JudgeBehind {
-  View view{};
-  std::unique_ptr<check::Judge> judge =
-      problem::properties_named(parts().properties, {View::ids[place]})[0].make_judge();
-
-  check::Reason observe(const Event& event) {
-    const std::optional<Event> shown = view.shown(event);
-    return shown ? judge->observe(*shown) : std::nullopt;
+template <typename View>
+void put_behind(std::vector<Property>& all) {
+  for (const std::string_view id : View::ids) {
+    check::allow(all, id, [view = View{}](const Event& event, check::Judge& strict) mutable {
+      const std::optional<Event> shown = view.shown(event);
+      return shown ? strict.observe(*shown) : std::nullopt;
+    });
   }
-};
-
-template <typename View, std::size_t place = 0>
-void put_behind(Property& property) {
-  if (property.text.id == View::ids[place]) {
-    property.make_judge = check::always<JudgeBehind<View, place>>({}).make_judge;
-  }
-  if constexpr (place + 1 < View::ids.size()) put_behind<View, place + 1>(property);
 }
 
 }  // namespace
 
 std::vector<Property> properties_on_redis() {
   std::vector<Property> all = properties();
-  for (Property& one : all) {
-    put_behind<AsRedisRanIt>(one);
-    put_behind<WithoutStalls>(one);
-  }
+  put_behind<AsRedisRanIt>(all);
+  put_behind<WithoutStalls>(all);
   return all;
 }
 

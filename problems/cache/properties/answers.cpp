@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -23,12 +24,12 @@ struct Want {
 };
 
 struct Wants {
+  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
+                                    EventKind::send};
   using Asker = std::pair<NodeId, RequestNumber>;
-  Roles roles{};
   std::map<std::pair<NodeId, Asker>, Want> open{};  // by application
 
   void observe(const Event& event) {
-    roles.observe(event);
     if (check::is_crash(event)) {
       std::erase_if(open, [&](const auto& one) { return one.first.first == event.node; });
     }
@@ -46,13 +47,19 @@ struct Wants {
   }
   std::optional<Time> earliest(NodeId application, const std::string& key) const {
     std::optional<Time> first;
-    for (const auto& [asker, want] : open) {
-      const bool is_it = asker.first == application && want.key == key;
-      if (is_it) first = std::min(first.value_or(want.at), want.at);
+    for (auto one = open.lower_bound({application, {}}); one != open.end(); ++one) {
+      const auto& [asker, want] = *one;
+      if (asker.first != application) break;
+      if (want.key == key) first = std::min(first.value_or(want.at), want.at);
     }
     return first;
   }
-  void end(const Event& event) {
+};
+
+// Those of them that have no answer yet.
+struct OpenWants : Wants {
+  void observe(const Event& event) {
+    Wants::observe(event);
     if (const auto* const read = sent<ReadReply>(event)) {
       open.erase({event.node, {event.peer, read->request}});
     } else if (const auto* const write = sent<WriteReply>(event)) {
@@ -64,21 +71,15 @@ struct Wants {
 // --- CA-S1 ---
 
 struct AnswersAreFresh {
-  Weather weather{};
-  Wants wants{};
-  Rows rows{};
+  static constexpr std::array heeds{EventKind::send};
+  const Weather& weather;
+  const Roles& roles;
+  const Wants& wants;
+  const Rows& rows;
 
-  Reason observe(const Event& event) {
-    Reason reason = judge(event);
-    weather.observe(event);
-    wants.observe(event);
-    rows.observe(event);
-    return reason;
-  }
-  Reason judge(const Event& event) const {
+  Reason observe(const Event& event) const {
     const auto* const reply = sent<ReadReply>(event);
-    const CacheConfig* const config =
-        reply == nullptr ? nullptr : wants.roles.application(event.node);
+    const CacheConfig* const config = reply == nullptr ? nullptr : roles.application(event.node);
     if (config == nullptr || reply->status != Status::ok) return std::nullopt;
     const Want* const want = wants.find(event, reply->request);
     if (want == nullptr) return std::nullopt;  // the same answer once more
@@ -105,14 +106,14 @@ struct AnswersAreFresh {
 // --- CA-S7 ---
 
 struct WritesAreInTheDatabase {
-  Wants wants{};
-  Rows rows{};
+  static constexpr std::array heeds{EventKind::deliver, EventKind::send, EventKind::emit};
+  const Roles& roles;
+  const Wants& wants;
+  const Rows& rows;
   std::map<std::string, std::int64_t> owed{};  // writes that were asked for, and not made
 
   Reason observe(const Event& event) {
     Reason reason = judge(event);
-    wants.observe(event);
-    rows.observe(event);
     if (const auto* const write = delivered<WriteRequest>(event)) ++owed[write->key];
     const auto* const committed = output_of<Committed>(event);
     const bool is_write = committed != nullptr && event.time > Time{};
@@ -123,7 +124,7 @@ struct WritesAreInTheDatabase {
   }
   Reason judge(const Event& event) const {
     const auto* const reply = sent<WriteReply>(event);
-    if (reply == nullptr || wants.roles.application(event.node) == nullptr) return std::nullopt;
+    if (reply == nullptr || roles.application(event.node) == nullptr) return std::nullopt;
     const Want* const want = wants.find(event, reply->request);
     if (want == nullptr) {
       return fmt::format("{} tells {} that request {} is done, which it never had", event.node,
@@ -151,18 +152,16 @@ struct Inquiry {
 };
 
 struct OwnCopiesAreYoung {
-  Weather weather{};
-  Wants wants{};
-  std::map<std::pair<NodeId, std::string>, Inquiry> latest{};
+  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
+                                    EventKind::send};
+  const Weather& weather;
+  const Roles& roles;
+  const OpenWants& wants;
+  std::map<NodeId, std::map<std::string, Inquiry>> latest{};
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     Reason reason = judge(event);
-    weather.observe(event);
-    wants.observe(event);
-    wants.end(event);
-    if (check::is_crash(event)) {
-      std::erase_if(latest, [&](const auto& one) { return one.first.first == event.node; });
-    }
+    if (check::is_crash(event)) latest.erase(event.node);
     note<Get, GetReply>(event);
     note<Load, Loaded>(event);
     note<Store, Stored>(event);
@@ -171,9 +170,9 @@ struct OwnCopiesAreYoung {
   template <typename Question, typename Answer>
   void note(const Event& event) {
     if (const auto* const question = sent<Question>(event)) {
-      latest[{event.node, question->key}].asked_at = event.time;
+      latest[event.node][question->key].asked_at = event.time;
     } else if (const auto* const answer = delivered<Answer>(event)) {
-      Inquiry& inquiry = latest[{event.node, answer->key}];
+      Inquiry& inquiry = latest[event.node][answer->key];
       inquiry.answered_at = event.time;
       const auto first = wants.earliest(event.node, answer->key);
       if (first) inquiry.asked_at = std::max(inquiry.asked_at, *first);
@@ -182,13 +181,13 @@ struct OwnCopiesAreYoung {
   // Who asks while an answer is on its way may share it.
   Reason judge(const Event& event) const {
     const auto* const reply = sent<ReadReply>(event);
-    const CacheConfig* const config =
-        reply == nullptr ? nullptr : wants.roles.application(event.node);
+    const CacheConfig* const config = reply == nullptr ? nullptr : roles.application(event.node);
     if (config == nullptr || reply->status != Status::ok) return std::nullopt;
     const Want* const want = wants.find(event, reply->request);
     if (want == nullptr) return std::nullopt;
-    const auto found = latest.find({event.node, want->key});
-    if (found == latest.end()) {
+    const auto& inquiries = value_at(latest, event.node);
+    const auto found = inquiries.find(want->key);
+    if (found == inquiries.end()) {
       return fmt::format("{} tells {} of {}, and has asked nobody", event.node, event.peer,
                          want->key);
     }
@@ -204,26 +203,25 @@ struct OwnCopiesAreYoung {
 // --- CA-L4 ---
 
 struct EverybodyIsAnswered {
-  check::Calm calm{};
-  Wants wants{};
+  const check::Calm& calm;
+  const Roles& roles;
+  const OpenWants& wants;
   std::map<std::pair<NodeId, Call>, Time> gets{};                                // to caches
   std::map<std::pair<NodeId, std::string>, std::pair<Version, Time>> changes{};  // to caches
+  Time no_want_before{};  // none can be overdue until then
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
-    calm.observe(event);
-    wants.observe(event);
-    wants.end(event);
     if (check::is_crash(event)) {
       std::erase_if(gets, [&](const auto& one) { return one.first.first == event.node; });
       std::erase_if(changes, [&](const auto& one) { return one.first.first == event.node; });
     }
     if (const auto* const get = delivered<Get>(event)) {
-      if (wants.roles.cache(event.node) != nullptr) gets[{event.node, get->call}] = event.time;
+      if (roles.cache(event.node) != nullptr) gets[{event.node, get->call}] = event.time;
     } else if (const auto* const reply = sent<GetReply>(event)) {
       gets.erase({event.node, reply->call});
     } else if (const auto* const change = delivered<Invalidate>(event)) {
-      if (wants.roles.cache(event.node) != nullptr) {
+      if (roles.cache(event.node) != nullptr) {
         changes[{event.node, change->key}] = {change->version, event.time};
       }
     } else if (const auto* const done = sent<Invalidated>(event)) {
@@ -233,9 +231,9 @@ struct EverybodyIsAnswered {
     }
     return reason;
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const check::Ending& ending) { return judge(ending.time); }
 
-  Reason judge(Time now) const {
+  Reason judge(Time now) {
     constexpr Duration at_once = 20ms;
     if (!calm.all_connected()) return std::nullopt;
     for (const auto& [key, since] : gets) {
@@ -248,13 +246,21 @@ struct EverybodyIsAnswered {
       return fmt::format("{} has not confirmed version {} of {} since {}", key.first, change.first,
                          key.second, to_string(change.second));
     }
+    return now <= no_want_before ? std::nullopt : judge_wants(now);
+  }
+
+  Reason judge_wants(Time now) {
+    constexpr Duration grace = 100ms;
+    no_want_before = now + grace;
     for (const auto& [asker, want] : wants.open) {
-      const CacheConfig* const config = wants.roles.application(asker.first);
+      const CacheConfig* const config = roles.application(asker.first);
       if (config == nullptr) continue;
       const Duration allowed = clock_error * (config->cache_timeout + config->lease_time +
                                               config->wait_time + config->database_timeout) +
-                               100ms;
-      if (now - std::max(want.at, calm.since()) <= allowed) continue;
+                               grace;
+      const Time due = std::max(want.at, calm.since()) + allowed;
+      no_want_before = std::min(no_want_before, due);
+      if (now <= due) continue;
       return fmt::format("{} has not answered request {} of {} since {}", asker.first,
                          asker.second.second, asker.second.first, to_string(want.at));
     }

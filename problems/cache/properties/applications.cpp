@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -20,17 +21,18 @@ namespace {
 // --- CA-S6 ---
 
 struct AllAgreeOnOwners {
+  static constexpr std::array heeds{EventKind::start, EventKind::restart, EventKind::deliver,
+                                    EventKind::send};
   struct List {
     std::vector<Listed> caches{};
     std::map<std::string, NodeId> owners{};
   };
-  Roles roles{};
+  const Roles& roles;
   std::map<NodeId, ListVersion> highest{};  // that was told
   std::map<NodeId, ListVersion> goes_by{};  // as it says
   std::map<ListVersion, List> lists{};
 
   Reason observe(const Event& event) {
-    roles.observe(event);
     const CacheConfig* const config = roles.application(event.node);
     if (config == nullptr) return std::nullopt;
     if (check::is_boot(event)) highest[event.node] = goes_by[event.node] = 0;
@@ -112,11 +114,11 @@ struct Desk {
 };
 
 struct Desks {
-  Roles roles{};
+  const Roles& roles;
   std::map<NodeId, Desk> all{};
 
   void observe(const Event& event) {
-    roles.observe(event);
+    if (event.kind == EventKind::timer) return;
     const CacheConfig* const config = roles.application(event.node);
     if (config == nullptr) return;
     if (check::is_crash(event)) all.erase(event.node);
@@ -128,14 +130,13 @@ struct Desks {
     } else if (const auto* const reply = delivered<GetReply>(event)) {
       desk.gets.erase(reply->call);
       if (reply->lease != 0) desk.given.insert(reply->lease);
-      const bool is_latest = std::none_of(desk.gets.begin(), desk.gets.end(), [&](const auto& one) {
-        return one.second.key == reply->key;
-      });
-      if (reply->outcome == Outcome::wait && is_latest) desk.told_to_wait[reply->key] = event.time;
-      const bool is_loaded =
-          std::any_of(desk.loads.begin(), desk.loads.end(),
-                      [&](const auto& one) { return one.second.key == reply->key; });
-      if (reply->lease != 0 && !is_loaded) desk.leases[reply->key] = event.time;
+      const auto is_among = [&](const std::map<Call, Asked>& open) {
+        return std::any_of(open.begin(), open.end(),
+                           [&](const auto& one) { return one.second.key == reply->key; });
+      };
+      const bool must_wait = reply->outcome == Outcome::wait && !is_among(desk.gets);
+      if (must_wait) desk.told_to_wait[reply->key] = event.time;
+      if (reply->lease != 0 && !is_among(desk.loads)) desk.leases[reply->key] = event.time;
     } else if (const auto* const load = sent<Load>(event)) {
       note_load(desk, *load, event.time);
     } else if (const auto* const loaded = delivered<Loaded>(event)) {
@@ -160,18 +161,17 @@ struct Desks {
 // --- CA-S11 ---
 
 struct OneForAll {
-  Desks desks{};
+  static constexpr std::array heeds{EventKind::send};
+  const Desks& desks;
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     const auto* const load = sent<Load>(event);
     const CacheConfig* const config =
         load == nullptr ? nullptr : desks.roles.application(event.node);
-    Reason reason = config == nullptr ? Reason{} : judge(event, *load, *config);
-    desks.observe(event);
-    return reason;
+    return config == nullptr ? Reason{} : judge(event, *load, *config);
   }
   Reason judge(const Event& event, const Load& load, const CacheConfig& config) {
-    for (const auto& [call, asked] : desks.all[event.node].loads) {
+    for (const auto& [call, asked] : value_at(desks.all, event.node).loads) {
       const bool is_open = asked.key == load.key && call != load.call &&
                            event.time - asked.at < config.database_timeout / clock_error;
       if (!is_open) continue;
@@ -185,24 +185,26 @@ struct OneForAll {
 // --- CA-S12 ---
 
 struct CachesAreUsed {
-  Desks desks{};
-  Weather weather{};
+  const Desks& desks;
+  const Weather& weather;
   Time now{};
+  bool has_loaded = false;  // somebody, at this time: only that makes a debt
   std::map<std::pair<NodeId, std::string>, int> early{};  // in a row
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     Reason reason;
-    if (event.time > now) reason = judge_debts();
+    if (event.time > now && std::exchange(has_loaded, false)) reason = judge_debts();
     now = event.time;
+    if (delivered<Loaded>(event) != nullptr) has_loaded = true;
+    const bool is_judged =
+        sent<Load>(event) != nullptr || sent<Fill>(event) != nullptr || sent<Get>(event) != nullptr;
+    if (reason || !is_judged) return reason;
     const CacheConfig* const config = desks.roles.application(event.node);
-    if (!reason && config != nullptr) reason = judge(event, *config);
-    desks.observe(event);
-    weather.observe(event);
-    return reason;
+    return config == nullptr ? std::nullopt : judge(event, *config);
   }
   Reason judge(const Event& event, const CacheConfig& config) {
     if (const auto* const load = sent<Load>(event)) return judge_load(event, *load, config);
-    Desk& desk = desks.all[event.node];
+    const Desk& desk = value_at(desks.all, event.node);
     const auto* const fill = sent<Fill>(event);
     if (fill != nullptr && !desk.given.contains(fill->lease)) {
       return fmt::format("{} fills {} in with a lease that it never had", event.node, fill->key);
@@ -220,7 +222,7 @@ struct CachesAreUsed {
                        event.node, get->key, to_string(event.time - told->second));
   }
   Reason judge_load(const Event& event, const Load& load, const CacheConfig& config) {
-    const Desk& desk = desks.all[event.node];
+    const Desk& desk = value_at(desks.all, event.node);
     const bool is_silent = std::any_of(desk.gets.begin(), desk.gets.end(), [&](const auto& one) {
       return one.second.key == load.key &&
              event.time - one.second.at >= config.cache_timeout / clock_error;
@@ -230,13 +232,11 @@ struct CachesAreUsed {
     if (is_right) return std::nullopt;
     return fmt::format("{} loads {} without a lease", event.node, load.key);
   }
-  Reason judge_debts() {
-    for (auto& [application, desk] : desks.all) {
+  Reason judge_debts() const {
+    for (const auto& [application, desk] : desks.all) {
       if (desk.owed.empty()) continue;
-      const std::string key = *desk.owed.begin();
-      desk.owed.clear();
       return fmt::format("{} has loaded {} with a lease, and does not fill it in", application,
-                         key);
+                         *desk.owed.begin());
     }
     return std::nullopt;
   }
@@ -245,38 +245,38 @@ struct CachesAreUsed {
 // --- CA-L2 ---
 
 struct TheDatabaseIsSpared {
-  Desks desks{};
+  static constexpr std::array heeds{EventKind::send};
+  const Desks& desks;
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
+    const auto* const load = sent<Load>(event);
+    const auto* const reply = sent<ReadReply>(event);
+    const bool turns_away = reply != nullptr && reply->status == Status::busy;
+    if (load == nullptr && !turns_away) return std::nullopt;
     const CacheConfig* const config = desks.roles.application(event.node);
-    Reason reason;
-    if (config != nullptr) {
-      const std::size_t open = desks.all[event.node].loads.size();
-      const auto* const load = sent<Load>(event);
-      const auto* const reply = sent<ReadReply>(event);
-      const bool is_more = load != nullptr && !desks.all[event.node].loads.contains(load->call);
-      if (is_more && open >= config->loads_max) {
-        reason = fmt::format("{} has {} loads open, and begins one more", event.node, open);
-      } else if (reply != nullptr && reply->status == Status::busy && open < config->loads_max) {
-        reason = fmt::format("{} turns {} away, and has {} of {} loads open", event.node,
-                             event.peer, open, config->loads_max);
-      }
+    if (config == nullptr) return std::nullopt;
+    const auto& loads = value_at(desks.all, event.node).loads;
+    const std::size_t open = loads.size();
+    const bool is_more = load != nullptr && !loads.contains(load->call);
+    if (is_more && open >= config->loads_max) {
+      return fmt::format("{} has {} loads open, and begins one more", event.node, open);
     }
-    desks.observe(event);
-    return reason;
+    if (turns_away && open < config->loads_max) {
+      return fmt::format("{} turns {} away, and has {} of {} loads open", event.node, event.peer,
+                         open, config->loads_max);
+    }
+    return std::nullopt;
   }
 };
 
 // --- CA-Q3 ---
 
 struct NoCacheIsDrowned {
-  Roles roles{};
-  Weather weather{};
+  const Roles& roles;
+  const Weather& weather;
   std::map<NodeId, std::uint64_t> reads{};
 
   Reason observe(const Event& event) {
-    roles.observe(event);
-    weather.observe(event);
     if (delivered<Get>(event) != nullptr) ++reads[event.node];
     return std::nullopt;
   }

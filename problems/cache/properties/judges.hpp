@@ -5,6 +5,7 @@
 #include "problems/cache/parts.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -17,6 +18,7 @@ namespace dsys::cache {
 using check::delivered;
 using check::Reason;
 using check::sent;
+using check::value_at;
 
 std::vector<Property> copy_properties();
 std::vector<Property> lease_properties();
@@ -30,6 +32,7 @@ constexpr int clock_error = 2;
 
 // Whether something has gone wrong in the run so far.
 struct Weather {
+  static constexpr std::array heeds{EventKind::fault, EventKind::crash, EventKind::power_loss};
   bool is_fine = true;
 
   void observe(const Event& event) {
@@ -41,6 +44,7 @@ struct Weather {
 
 // What each node was given.
 struct Roles {
+  static constexpr std::array heeds{EventKind::emit};
   std::map<NodeId, CacheConfig> all;
 
   void observe(const Event& event) {
@@ -94,15 +98,12 @@ struct Ledger {
   }
 };
 
-// To be shown each event after it was judged.
 struct Ledgers {
-  Roles roles{};
-  Weather weather{};
+  const Roles& roles;
+  const Weather& weather;
   std::map<NodeId, Ledger> all{};
 
   void observe(const Event& event) {
-    roles.observe(event);
-    weather.observe(event);
     const CacheConfig* const config = roles.cache(event.node);
     if (config == nullptr) return;
     if (check::is_crash(event)) all.erase(event.node);
@@ -152,17 +153,16 @@ struct Ledgers {
 //   Reason judge(const Event&, const GetReply&, const Ledger&, const CacheConfig&, int slack)
 template <typename Rule>
 struct EachReply {
-  Ledgers ledgers{};
+  static constexpr std::array heeds{EventKind::send};
+  const Ledgers& ledgers;
   Rule rule{};
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     const auto* const reply = sent<GetReply>(event);
     const CacheConfig* const config = reply == nullptr ? nullptr : ledgers.roles.cache(event.node);
-    Reason reason = config == nullptr ? Reason{}
-                                      : rule.judge(event, *reply, ledgers.all[event.node], *config,
-                                                   ledgers.weather.slack());
-    ledgers.observe(event);
-    return reason;
+    if (config == nullptr) return std::nullopt;
+    return rule.judge(event, *reply, value_at(ledgers.all, event.node), *config,
+                      ledgers.weather.slack());
   }
 };
 
@@ -173,6 +173,7 @@ inline Duration longest_life(const CacheConfig& config, const Row& row) {
 // --- The database ---
 
 struct Rows {
+  static constexpr std::array heeds{EventKind::emit};
   std::map<std::string, std::vector<std::pair<Time, Row>>> all{};  // as they were committed
 
   void observe(const Event& event) {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <set>
@@ -21,16 +22,17 @@ namespace {
 
 // Only a fill brings a key in: those that are served between two of them are there together.
 struct ThereIsRoom {
-  Roles roles{};
+  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
+                                    EventKind::send};
+  const Roles& roles;
   std::map<NodeId, std::set<std::string>> served{};
 
   Reason observe(const Event& event) {
-    roles.observe(event);
-    const CacheConfig* const config = roles.cache(event.node);
-    if (config == nullptr) return std::nullopt;
     if (check::is_crash(event) || delivered<Fill>(event) != nullptr) served.erase(event.node);
     const auto* const reply = sent<GetReply>(event);
     if (reply == nullptr || reply->outcome != Outcome::hit) return std::nullopt;
+    const CacheConfig* const config = roles.cache(event.node);
+    if (config == nullptr) return std::nullopt;
     auto& keys = served[event.node];
     keys.insert(reply->key);
     if (keys.size() <= config->capacity) return std::nullopt;
@@ -62,23 +64,17 @@ struct Shadow {
 };
 
 struct TheRightOneGoes {
-  Ledgers ledgers{};
+  const Ledgers& ledgers;
   std::map<NodeId, Shadow> shadows{};
 
-  Reason observe(const Event& event) {
-    Reason reason = judge(event);
-    ledgers.observe(event);
-    const auto* const fill = delivered<Fill>(event);
-    if (fill != nullptr) note_fill(event, *fill);
-    return reason;
-  }
-  Reason judge(const Event& event) {
+  Reason observe_before(const Event& event) {
     const CacheConfig* const config = ledgers.roles.cache(event.node);
     if (config == nullptr) return std::nullopt;
     if (check::is_crash(event)) shadows.erase(event.node);
     Shadow& shadow = shadows.try_emplace(event.node, *config, event.time).first->second;
     if (const auto* const get = delivered<Get>(event)) {
-      if (get->tenure > ledgers.all[event.node].tenure) shadow = Shadow(*config, event.time);
+      if (get->tenure > value_at(ledgers.all, event.node).tenure)
+        shadow = Shadow(*config, event.time);
     }
     if (const auto* const change = delivered<Invalidate>(event)) {
       shadow.drop(hash_text(change->key));
@@ -101,14 +97,17 @@ struct TheRightOneGoes {
                : fmt::format("{} has evicted {}, which had to stay by {}", event.node, reply->key,
                              rule);
   }
-  void note_fill(const Event& event, const Fill& fill) {
+  void observe(const Event& event) {
+    const auto* const fill = delivered<Fill>(event);
+    if (fill == nullptr) return;
     const auto found = shadows.find(event.node);
     if (found == shadows.end()) return;
     Shadow& shadow = found->second;
-    const Source* const source = ledgers.all[event.node].source(fill.key, fill.row.version);
+    const Source* const source =
+        value_at(ledgers.all, event.node).source(fill->key, fill->row.version);
     const bool is_sure = source != nullptr && source->is_sure && source->at == event.time;
     if (!is_sure) shadow.is_lost = true;
-    const Key key = hash_text(fill.key);
+    const Key key = hash_text(fill->key);
     if (!shadow.has(key)) shadow.use(key);
   }
 };

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -36,9 +37,9 @@ struct Knowledge {
       if (one.number == count + 1) ++count;
     }
   }
-  bool covers(NodeId replica, const VectorClock& after) {
+  bool covers(NodeId replica, const VectorClock& after) const {
     return std::all_of(after.begin(), after.end(), [&](const Known& one) {
-      return counts[replica][one.origin] >= one.updates;
+      return value_at(value_at(counts, replica), one.origin) >= one.updates;
     });
   }
 };
@@ -52,14 +53,16 @@ struct Open {
     Time since{};           // that it could have been done
     bool is_ready = false;  // its replica knows all that its client has seen
   };
-  Calm calm;
-  Knowledge knowledge;
+  const Calm& calm;
+  const Knowledge& knowledge;
   std::map<NodeId, std::vector<One>> at;           // by replica
   std::map<std::pair<NodeId, NodeId>, Call> last;  // of each replica and client
+  std::optional<One> closed;                       // by the latest event
+  Time oldest = Time::max();                       // none that is ready has waited longer
 
   void observe(const Event& event) {
-    calm.observe(event);
-    knowledge.observe(event);
+    closed = close(event);
+    if (closed) find_oldest();
     if (is_crash(event)) at.erase(event.node);
     const auto* const request = check::delivered<Request>(event);
     if (request != nullptr) {
@@ -72,6 +75,14 @@ struct Open {
       if (one.is_ready || !knowledge.covers(event.node, one.request.after)) continue;
       one.is_ready = true;
       one.since = event.time;
+      oldest = std::min(oldest, one.since);
+    }
+  }
+
+  void find_oldest() {
+    oldest = Time::max();
+    for (const auto& [replica, all] : at) {
+      for (const One& one : all) oldest = one.is_ready ? std::min(oldest, one.since) : oldest;
     }
   }
   // The request that this event answers; it is open no more.
@@ -89,6 +100,7 @@ struct Open {
   }
   // One that waits for longer than that, though nothing has happened to its replica.
   Reason find_overdue(Time now, Duration most) const {
+    if (now - oldest <= most) return std::nullopt;
     for (const auto& [replica, all] : at) {
       for (const One& one : all) {
         const bool is_hindered = one.since <= calm.since() && calm.since() > Time{};
@@ -104,16 +116,15 @@ struct Open {
 // --- CP-L1 ---
 
 struct EveryReplicaAnswers {
-  Promise promise;
-  Open open;
+  const Promise& promise;
+  const Open& open;
 
-  Reason observe(const Event& event) {
-    promise.observe(event);
-    if (!promise.is(Mode::available)) return std::nullopt;
-    if (auto reason = open.find_overdue(event.time, at_once)) return reason;
-    open.observe(event);
-    const auto closed = open.close(event);
-    if (!closed || message_of<Reply>(event)->outcome == Outcome::done) return std::nullopt;
+  Reason observe_before(const Event& event) const { return finish({event.time}); }
+
+  Reason observe(const Event& event) const {
+    const auto& closed = open.closed;
+    if (!closed || !promise.is(Mode::available)) return std::nullopt;
+    if (message_of<Reply>(event)->outcome == Outcome::done) return std::nullopt;
     return fmt::format("{} answers request {} of {} with \"{}\": an error is no answer", event.node,
                        closed->request.call, closed->client,
                        enumerator_name(message_of<Reply>(event)->outcome));
@@ -126,17 +137,10 @@ struct EveryReplicaAnswers {
 // --- CP-L4 ---
 
 struct NobodyWaitsForEver {
-  Promise promise;
-  Open open;
+  const Promise& promise;
+  const Open& open;
 
-  Reason observe(const Event& event) {
-    promise.observe(event);
-    if (!promise.is(Mode::consistent)) return std::nullopt;
-    if (auto reason = open.find_overdue(event.time, in_time)) return reason;
-    open.observe(event);
-    open.close(event);
-    return std::nullopt;
-  }
+  Reason observe_before(const Event& event) const { return finish({event.time}); }
   Reason finish(const check::Ending& ending) const {
     return promise.is(Mode::consistent) ? open.find_overdue(ending.time, in_time) : std::nullopt;
   }
@@ -146,8 +150,9 @@ struct NobodyWaitsForEver {
 
 // Who was refused something, though a majority could be reached.
 struct Refusals {
-  Promise promise;
-  Open open;
+  static constexpr std::array heeds{EventKind::send, EventKind::lose};
+  const Promise& promise;
+  const Open& open;
   std::map<NodeId, std::map<NodeId, Time>> lost;  // when something between two was lost last
   std::set<NodeId> has_refused;                   // replicas, for a reason
 
@@ -156,22 +161,23 @@ struct Refusals {
     Open::One request;
     bool is_after_a_cut = false;
   };
-  std::optional<Refusal> observe(const Event& event) {
-    promise.observe(event);
-    open.observe(event);
+  std::optional<Refusal> in_vain;  // by the latest message
+
+  void observe(const Event& event) {
+    in_vain.reset();
     if (event.kind == EventKind::lose) {
       lost[event.node][event.peer] = event.time;
       lost[event.peer][event.node] = event.time;
     }
-    const auto closed = open.close(event);
+    const auto& closed = open.closed;
     const bool is_refused = closed && promise.is(Mode::consistent) &&
                             message_of<Reply>(event)->outcome != Outcome::done;
-    if (!is_refused) return std::nullopt;
+    if (!is_refused) return;
     if (!reaches_majority(event.node, closed->since)) {
       has_refused.insert(event.node);
-      return std::nullopt;
+      return;
     }
-    return Refusal{*closed, has_refused.contains(event.node)};
+    in_vain = Refusal{*closed, has_refused.contains(event.node)};
   }
   bool reaches_majority(NodeId replica, Time since) const {
     const Calm& calm = open.calm;
@@ -192,10 +198,11 @@ struct Refusals {
 // By replicas that had to refuse before, or by the others.
 template <bool after_a_cut>
 struct NobodyIsRefusedInVain {
-  Refusals refusals;
+  static constexpr std::array heeds{EventKind::send};
+  const Refusals& refusals;
 
   Reason observe(const Event& event) {
-    const auto one = refusals.observe(event);
+    const auto& one = refusals.in_vain;
     if (!one || one->is_after_a_cut != after_a_cut) return std::nullopt;
     return fmt::format("{} does not do request {} of {}, and reaches a majority", event.node,
                        one->request.request.call, one->request.client);
@@ -210,6 +217,7 @@ Reason answer_text(NodeId client, const Answered& one, Outcome outcome) {
 }
 
 struct ReplicasExchange {
+  static constexpr std::array heeds{EventKind::deliver};
   static Reason observe(const Event& event) {
     const auto* const updates = check::delivered<Updates>(event);
     if (updates == nullptr || updates->updates.empty()) return std::nullopt;

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -54,19 +55,49 @@ struct Register {
   }
 };
 
+using Access = history::Operation<Requested, std::vector<Number>>;
+
+// What it has written or read; nothing also for a read without an answer.
+std::optional<Number> value_of(const Access& one) {
+  return one.call.action == Action::put ? one.call.value : Register::needs(one.call, one.answer);
+}
+
+// Spares most reads the search for an order. The history had one before this answer, and keeps one
+// unless another value must stand between the read and its write: one that was known before the
+// read began, and is met after the read's own value was known.
+bool is_plainly_fresh(const Access& read, const std::vector<Access>& all) {
+  const std::optional<Number> value = value_of(read);
+  if (!value || read.answer->size() != 1) return false;
+  auto known_at = read.completed;
+  int writes = 0;
+  for (const Access& one : all) {
+    if (one.call.action != Action::put && one.call.action != Action::get) return false;
+    if (value_of(one) != value) continue;
+    writes += one.call.action == Action::put ? 1 : 0;
+    if (one.answer) known_at = std::min(known_at, one.completed);
+  }
+  const auto stands_between = [&](const Access& later) {
+    if (later.invoked < known_at || !later.answer || value_of(later) == value) return false;
+    return std::any_of(all.begin(), all.end(), [&](const Access& one) {
+      return one.answer && one.completed < read.invoked && value_of(one) == value_of(later);
+    });
+  };
+  return writes == 1 && std::none_of(all.begin(), all.end(), stands_between);
+}
+
 struct ClientsSeeOneCopy {
+  static constexpr std::array heeds{EventKind::emit};
   struct Open {
     std::string key;
     std::size_t place = 0;
     Time since{};
   };
-  Promise promise;
-  std::map<std::string, std::vector<history::Operation<Requested, std::vector<Number>>>> histories;
+  const Promise& promise;
+  std::map<std::string, std::vector<Access>> histories;
   std::map<NodeId, Open> open;
   std::int64_t moments = 0;  // what comes first matters, not when: one moment for each event
 
   Reason observe(const Event& event) {
-    promise.observe(event);
     if (!promise.is(Mode::consistent)) return std::nullopt;
     if (const auto* const requested = output_of<Requested>(event)) {
       auto& history = histories[requested->key];
@@ -84,6 +115,7 @@ struct ClientsSeeOneCopy {
     operation.completed = ++moments;
     // A write always explains itself; only a read can be wrong.
     if (operation.call.action == Action::put) return std::nullopt;
+    if (is_plainly_fresh(operation, history)) return std::nullopt;
     if (history::judge(Register{}, history) != history::Outcome::not_linearizable) {
       return std::nullopt;
     }
@@ -98,6 +130,7 @@ struct ClientsSeeOneCopy {
 
 // No value is written twice.
 struct WhatWasRefusedIsNeverSeen {
+  static constexpr std::array heeds{EventKind::emit};
   std::map<NodeId, Requested> asked;
   std::map<std::pair<std::string, Number>, NodeId> refused;  // and to whom
   std::set<std::pair<std::string, Number>> seen;
@@ -134,6 +167,7 @@ struct WhatWasRefusedIsNeverSeen {
 
 // What clients have asked their replicas for.
 struct Requests {
+  static constexpr std::array heeds{EventKind::deliver};
   std::map<std::pair<NodeId, NodeId>, Request> last;  // by replica and client
 
   void observe(const Event& event) {
@@ -143,10 +177,9 @@ struct Requests {
   // The one to which this event sends the answer `done`.
   const Request* done_by(const Event& event) const {
     const auto* const reply = check::sent<Reply>(event);
+    if (reply == nullptr || reply->outcome != Outcome::done) return nullptr;
     const auto found = last.find({event.node, event.peer});
-    const bool is_it = reply != nullptr && reply->outcome == Outcome::done && found != last.end() &&
-                       found->second.call == reply->call;
-    return is_it ? &found->second : nullptr;
+    return found != last.end() && found->second.call == reply->call ? &found->second : nullptr;
   }
 };
 
@@ -186,7 +219,9 @@ struct Disks {
     }
     disk.pending.clear();
   }
-  std::uint64_t updates_at(NodeId node, NodeId origin) { return all[node].updates[origin]; }
+  std::uint64_t updates_at(NodeId node, NodeId origin) const {
+    return value_at(value_at(all, node).updates, origin);
+  }
   bool has_copy(NodeId node, const std::string& key, const Stamp& stamp) const {
     const auto disk = all.find(node);
     if (disk == all.end()) return stamp.counter == 0;
@@ -196,18 +231,15 @@ struct Disks {
 };
 
 struct DisksComeFirst {
+  static constexpr std::array heeds{EventKind::send};
   using RequestName = std::pair<NodeId, Call>;
-  Promise promise;
-  Disks disks;
-  Requests requests;
+  const Promise& promise;
+  const Disks& disks;
+  const Requests& requests;
   std::map<RequestName, std::string> queried;  // which key
   std::map<RequestName, std::pair<std::string, Stamp>> to_store;
 
   Reason observe(const Event& event) {
-    promise.observe(event);
-    disks.observe(event);
-    requests.observe(event);
-    if (event.kind != EventKind::send) return std::nullopt;
     if (const auto* const query = message_of<Query>(event)) {
       queried[{query->client, query->call}] = query->key;
     } else if (const auto* const store = message_of<Store>(event)) {
@@ -267,14 +299,12 @@ struct DisksComeFirst {
 };
 
 struct MajoritiesHaveIt {
-  Promise promise;
-  Disks disks;
-  Requests requests;
+  static constexpr std::array heeds{EventKind::send};
+  const Promise& promise;
+  const Disks& disks;
+  const Requests& requests;
 
   Reason observe(const Event& event) {
-    promise.observe(event);
-    disks.observe(event);
-    requests.observe(event);
     const Request* const request = promise.is(Mode::consistent) ? requests.done_by(event) : nullptr;
     if (request == nullptr) return std::nullopt;
     const auto& values = message_of<Reply>(event)->values;
@@ -298,17 +328,17 @@ struct MajoritiesHaveIt {
 // --- CP-S8 ---
 
 struct OnlyWhatWasSentIsUnknown {
-  Requests requests;
+  static constexpr std::array heeds{EventKind::send};
+  const Requests& requests;
   std::set<std::pair<NodeId, Call>> sent_out;
 
   Reason observe(const Event& event) {
-    requests.observe(event);
     if (const auto* const store = check::sent<Store>(event)) {
       sent_out.insert({store->client, store->call});
     }
     const auto* const reply = check::sent<Reply>(event);
     if (reply == nullptr || reply->outcome != Outcome::unknown) return std::nullopt;
-    const bool reads = requests.last[{event.node, event.peer}].action == Action::get;
+    const bool reads = value_at(requests.last, {event.node, event.peer}).action == Action::get;
     if (!reads && sent_out.contains({event.peer, reply->call})) return std::nullopt;
     return fmt::format("{} tells {} that nobody knows the outcome of request {}, and {}",
                        event.node, event.peer, reply->call,

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <set>
@@ -19,6 +20,7 @@ constexpr Duration all_know_within = 1'500ms;  // once nothing happens any more
 // Everything that clients wanted to change, and what can have made it void. Only what was removed
 // is ever written again.
 struct Changes {
+  static constexpr std::array heeds{EventKind::deliver, EventKind::emit};
   struct Change {
     Requested request;
     std::optional<Outcome> outcome;  // none: it is open
@@ -131,16 +133,15 @@ const Answered* read_by(const Event& event, const Changes& changes) {
 // --- CP-S3 ---
 
 struct ClientsNeverGoBack {
+  static constexpr std::array heeds{EventKind::emit};
   using Place = std::pair<NodeId, std::string>;  // a client, and a key
-  Promise promise;
-  Changes changes;
+  const Promise& promise;
+  const Changes& changes;
   std::map<Place, std::set<Number>> knows;  // written by it, or read
   std::map<Place, std::set<Number>> gone;   // it knew them, and has replaced or removed them
   std::map<Place, Number> counted;          // so much at least
 
   Reason observe(const Event& event) {
-    promise.observe(event);
-    changes.observe(event);
     if (!promise.is(Mode::available)) return std::nullopt;
     if (const auto* const read = read_by(event, changes)) return judge(event.node, *read);
     const auto* const answered = output_of<Answered>(event);
@@ -189,18 +190,18 @@ struct ClientsNeverGoBack {
 
 // Reads when everybody could know everything: nothing has failed or changed for a while.
 struct LateReads {
-  Promise promise;
-  Changes changes;
-  Calm calm;
+  const Promise& promise;
+  const Changes& changes;
+  const Calm& calm;
   Time changed{};
 
-  const Answered* observe(const Event& event) {
-    promise.observe(event);
-    changes.observe(event);
-    calm.observe(event);
+  void observe(const Event& event) {
     const auto* const request = message_of<Request>(event);
     const bool changes_something = request != nullptr && request->action != Action::get;
     if (changes_something) changed = event.time;
+  }
+
+  const Answered* ended_by(const Event& event) const {
     if (!promise.is(Mode::available)) return nullptr;
     const Answered* const read = read_by(event, changes);
     const bool is_late =
@@ -211,12 +212,13 @@ struct LateReads {
 };
 
 struct ReplicasBecomeEqual {
-  LateReads reads;
+  static constexpr std::array heeds{EventKind::emit};
+  const LateReads& reads;
   std::map<std::string, std::pair<std::vector<Number>, NodeId>> first;  // read where
   Time since{};
 
   Reason observe(const Event& event) {
-    const Answered* const read = reads.observe(event);
+    const Answered* const read = reads.ended_by(event);
     if (read == nullptr) return std::nullopt;
     if (std::exchange(since, reads.since()) != since) first.clear();
     const Requested& request = reads.changes.asked.at(event.node);
@@ -232,10 +234,11 @@ struct ReplicasBecomeEqual {
 };
 
 struct NothingIsLost {
-  LateReads reads;
+  static constexpr std::array heeds{EventKind::emit};
+  const LateReads& reads;
 
   Reason observe(const Event& event) {
-    const Answered* const read = reads.observe(event);
+    const Answered* const read = reads.ended_by(event);
     const Calm& calm = reads.calm;
     const bool are_all_up = calm.up().size() == calm.members().size();
     if (read == nullptr || !are_all_up) return std::nullopt;

@@ -20,11 +20,10 @@ namespace {
 // --- HR-S13 ---
 
 struct FirstWithRoomTakesIt {
-  Oracle oracle;
+  const Oracle& oracle;
   LoadsSeen loads;
 
   Reason observe(const Event& event) {
-    oracle.observe(event);
     loads.observe(event, oracle.seen);
     const auto [question, reply] = oracle.seen.asked.answered<Assign, AssignReply>(event);
     const RingSeen& ring = oracle.seen.of(event.node);
@@ -74,10 +73,9 @@ struct FirstWithRoomTakesIt {
 // --- HR-S14 ---
 
 struct WritesAreJudgedRight {
-  Oracle oracle;
+  const Oracle& oracle;
 
   Reason observe(const Event& event) {
-    oracle.observe(event);
     const auto [put, reply] = oracle.seen.asked.answered<Put, PutReply>(event);
     if (put == nullptr) return std::nullopt;
     const bool same_ring = put->version == reply->version;
@@ -105,11 +103,12 @@ struct WritesAreJudgedRight {
 // --- HR-S15 ---
 
 struct VersionIsTheHighest {
-  RingsSeen seen;
+  const RingsSeen& seen;
+  VersionSeen before;
+
+  void observe_before(const Event& event) { before = seen.of(event.node).version; }
 
   Reason observe(const Event& event) {
-    const VersionSeen before = seen.of(event.node).version;
-    seen.observe(event);
     const bool tells = answer_of<MembershipReply>(event) != nullptr ||
                        answer_of<OwnersReply>(event) != nullptr ||
                        answer_of<PutReply>(event) != nullptr;
@@ -133,7 +132,7 @@ struct AcceptedIsOnDisk {
     Values synced;
     std::optional<Stored> news;  // written since the latest input
   };
-  Asked asked;
+  const Asked& asked;
   std::map<NodeId, Disk> disks;
 
   Reason observe(const Event& event) {
@@ -142,7 +141,6 @@ struct AcceptedIsOnDisk {
     if (event.kind == EventKind::sync) disk.synced = disk.written;
     if (event.kind == EventKind::deliver || check::is_boot(event)) disk.news.reset();
     if (event.kind == EventKind::write) observe_write(disk, record_of<Stored>(event));
-    if (event.message != nullptr) asked.observe(event);
     const auto [put, reply] = asked.answered<Put, PutReply>(event);
     if (put == nullptr) return std::nullopt;
     if (reply->status != PutStatus::accepted) return judge_refused(event.node, disk, *put);

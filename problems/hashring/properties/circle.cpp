@@ -56,15 +56,14 @@ struct PointsAreTheMembers {
   struct Known {
     std::map<std::string, Lists, std::less<>> points;
   };
-  RingsSeen seen;
+  const RingsSeen& seen;
   ByHash<Known> hashes;
 
   Reason observe(const Event& event) {
-    seen.observe(event);
     const auto* const reply = answer_of<PointsReply>(event);
     const RingSeen& ring = seen.of(event.node);
     if (reply == nullptr || ring.under_way) return std::nullopt;
-    const Setup& setup = seen.setups[event.node];
+    const Setup& setup = seen.setup_of(event.node);
     if (auto reason = judge_order(event.node, *reply)) return reason;
     std::map<std::string, Positions> told;
     for (const PlacedPoint& point : reply->points) told[point.node].push_back(point.position);
@@ -155,14 +154,13 @@ struct PositionsAreDetermined {
     std::map<std::string, std::uint64_t, std::less<>> positions;
     std::vector<std::pair<Keys, std::vector<std::uint64_t>>> long_lists;
   };
-  RingsSeen seen;
+  const RingsSeen& seen;
   ByHash<Known> hashes;
 
   Reason observe(const Event& event) {
-    seen.observe(event);
     const auto [question, reply] = seen.asked.answered<Positions, PositionsReply>(event);
     if (question == nullptr) return std::nullopt;
-    const Setup& setup = seen.setups[event.node];
+    const Setup& setup = seen.setup_of(event.node);
     if (reply->positions.size() != size_of(question->keys)) {
       return fmt::format("{} was asked for {} keys and gave {} positions", event.node,
                          size_of(question->keys), reply->positions.size());

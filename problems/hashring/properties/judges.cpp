@@ -70,7 +70,6 @@ void RingsSeen::observe(const Event& event) {
   if (const auto* const given = output_of<Given>(event)) setups[given->node] = given->setup;
   if (is_crash(event)) return crash(event.node);
   if (event.message == nullptr) return;
-  asked.observe(event);
   RingSeen& ring = rings[event.node];
   const bool begins_change =
       event.kind == EventKind::deliver &&
@@ -216,7 +215,7 @@ void RingsSeen::hear_points(RingSeen& ring, NodeId node, const PointsReply& repl
   }
 }
 
-void LoadsSeen::observe(const Event& event, RingsSeen& seen) {
+void LoadsSeen::observe(const Event& event, const RingsSeen& seen) {
   if (is_crash(event)) nodes_.erase(event.node);  // what it carried ended with it
   const RingSeen& ring = seen.of(event.node);
   Loads& all = nodes_[event.node];
@@ -237,32 +236,31 @@ void LoadsSeen::add(NodeId node, const std::string& name) {
   ++all.assigned;
 }
 
-std::uint64_t LoadsSeen::capacity(NodeId node, RingsSeen& seen, std::uint64_t weight,
+std::uint64_t LoadsSeen::capacity(NodeId node, const RingsSeen& seen, std::uint64_t weight,
                                   std::uint64_t more) {
   const std::uint64_t divisor = 100 * seen.of(node).total_weight();
-  const std::uint64_t shares = seen.setups[node].load_percent * (assigned(node) + more) * weight;
+  const std::uint64_t shares = seen.setup_of(node).load_percent * (assigned(node) + more) * weight;
   return divisor == 0 ? 0 : (shares + divisor - 1) / divisor;
 }
 
-const OwnersTold* Placements::observe(const Event& event) {
-  seen.observe(event);
+void Placements::observe(const Event& event) {
+  latest = nullptr;
   const auto [question, reply] = seen.asked.answered<Owners, OwnersReply>(event);
   const RingSeen& ring = seen.of(event.node);
-  if (question == nullptr || !ring.is_whole()) return nullptr;
+  if (question == nullptr || !ring.is_whole()) return;
   auto& told = history[event.node];
   told.push_back({.keys = question->keys,
                   .members = ring.members,
                   .changes = ring.changes.size(),
                   .owners = numbers_of(names, reply->owners)});
-  return &told.back();
+  latest = &told.back();
 }
 
-std::optional<ChangeTold> Placements::observe_change(const Event& event) {
-  const OwnersTold* const now = observe(event);
-  if (now == nullptr || now->changes == 0) return std::nullopt;
-  const OwnersTold* const before = earlier(event.node, *now, 1);
+std::optional<ChangeTold> Placements::change_at(NodeId node) const {
+  if (latest == nullptr || latest->changes == 0) return std::nullopt;
+  const OwnersTold* const before = earlier(node, *latest, 1);
   if (before == nullptr) return std::nullopt;
-  return ChangeTold{seen.of(event.node).changes.back(), *before, *now};
+  return ChangeTold{seen.of(node).changes.back(), *before, *latest};
 }
 
 std::size_t count_moved(const OwnersTold& before, const OwnersTold& now) {

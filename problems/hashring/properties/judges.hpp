@@ -15,6 +15,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -22,6 +23,7 @@ namespace dsys::hashring {
 
 using check::is_crash;
 using check::Reason;
+using check::value_at;
 using Members = std::map<std::string, std::uint32_t>;  // name -> weight
 
 std::vector<Property> placement_properties();  // HR-S1 to HR-S8
@@ -126,12 +128,13 @@ struct RingSeen {
 };
 
 struct RingsSeen {
-  Asked asked;
+  const Asked& asked;
   std::map<NodeId, RingSeen> rings;
   std::map<NodeId, Setup> setups;
 
   void observe(const Event& event);
-  const RingSeen& of(NodeId node) { return rings[node]; }
+  const RingSeen& of(NodeId node) const { return value_at(rings, node); }
+  const Setup& setup_of(NodeId node) const { return value_at(setups, node); }
 
  private:
   void crash(NodeId node);
@@ -145,8 +148,9 @@ struct RingsSeen {
 
 // --- Loads, as a node told them ---
 
+// Each judge keeps its own, since it adds the requests of an answer one by one.
 struct LoadsSeen {
-  void observe(const Event& event, RingsSeen& seen);
+  void observe(const Event& event, const RingsSeen& seen);
   void add(NodeId node, const std::string& name);
 
   // False since a request was placed, or a change made, of which nobody knows what it did.
@@ -155,7 +159,8 @@ struct LoadsSeen {
   std::uint64_t assigned(NodeId node) { return nodes_[node].assigned; }
 
   // ceil(c * m * w / W), which is ceil(c * m / n) for equal weights; with so many more assigned.
-  std::uint64_t capacity(NodeId node, RingsSeen& seen, std::uint64_t weight, std::uint64_t more);
+  std::uint64_t capacity(NodeId node, const RingsSeen& seen, std::uint64_t weight,
+                         std::uint64_t more);
 
  private:
   struct Loads {
@@ -196,15 +201,17 @@ std::size_t count_moved(const OwnersTold& before, const OwnersTold& now);
 
 // The answers to Owners on a settled ring, by node.
 struct Placements {
-  RingsSeen seen;
+  const RingsSeen& seen;
   Names names;
   std::map<NodeId, std::vector<OwnersTold>> history;
 
-  // The placement that the event tells; null for any other event.
-  const OwnersTold* observe(const Event& event);
+  const OwnersTold* latest = nullptr;  // what the latest event told; null for any other event
 
-  // The same, if the node told of these keys right before its latest change too.
-  std::optional<ChangeTold> observe_change(const Event& event);
+  void observe(const Event& event);
+  // The latest, if the node told of these keys right before its latest change too.
+  std::optional<ChangeTold> change_at(NodeId node) const;
+  // A name that owns nothing has a number that no owner has.
+  NameNumber number_of(std::string_view name) const { return Names(names).number_of(name); }
 
   // What the node told of the same keys so many changes before.
   const OwnersTold* earlier(NodeId node, const OwnersTold& now, std::size_t changes_before) const;

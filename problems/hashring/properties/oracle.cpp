@@ -66,7 +66,6 @@ std::vector<std::string_view> Circle::walk(std::uint64_t position, std::size_t m
 }
 
 void Oracle::observe(const Event& event) {
-  seen.observe(event);
   if (is_crash(event)) told_.erase(event.node);
   if (const auto* const given = output_of<Given>(event)) {
     for (const Pin& pin : given->setup.pins) pins_[given->node].emplace(pin.text, pin.position);
@@ -101,7 +100,7 @@ void Oracle::learn(NodeId node, const PointsReply& reply) {
   }
 }
 
-const Circle* Oracle::circle_of(NodeId node) {
+const Circle* Oracle::circle_of(NodeId node) const {
   const RingSeen& ring = seen.of(node);
   if (!ring.is_settled()) return nullptr;
   Told& told = told_[node];
@@ -114,11 +113,10 @@ const Circle* Oracle::circle_of(NodeId node) {
 }
 
 std::optional<Circle> Oracle::made_of_parts(NodeId node) const {
-  const auto ring = seen.rings.find(node);
   const auto setup = seen.setups.find(node);
-  if (ring == seen.rings.end() || setup == seen.setups.end()) return std::nullopt;
+  if (setup == seen.setups.end()) return std::nullopt;
   Circle circle;
-  for (const auto& [name, weight] : ring->second.members) {
+  for (const auto& [name, weight] : seen.of(node).members) {
     const auto points = points_of(node, name, std::size_t{setup->second.virtual_nodes} * weight);
     if (!points) return std::nullopt;
     for (const std::uint64_t position : *points) circle.points.push_back({position, name});

@@ -38,13 +38,14 @@ struct Circle {
 // A second ring for each node: made of the changes that it confirmed, and of the positions that it
 // told, or that a pin gives. A crash leaves only the pins: HR-S11 and HR-S12 compare processes.
 struct Oracle {
-  RingsSeen seen;
+  const RingsSeen& seen;
 
+  explicit Oracle(const RingsSeen& rings) : seen(rings) {}
   void observe(const Event& event);
 
   // Null if a member has points that were never told, or the members are in doubt. During a join in
   // parts it is the circle before the join.
-  const Circle* circle_of(NodeId node);
+  const Circle* circle_of(NodeId node) const;
 
   // Where the node puts these keys; none if it did not tell all of them.
   std::optional<std::vector<std::uint64_t>> positions_of(NodeId node, const Keys& keys) const;
@@ -64,7 +65,7 @@ struct Oracle {
   std::optional<Circle> made_of_parts(NodeId node) const;
   std::optional<Points> points_of(NodeId node, const std::string& name, std::size_t count) const;
 
-  std::map<NodeId, Told> told_;
+  mutable std::map<NodeId, Told> told_;  // a circle is made when it is first asked for
   std::map<NodeId, std::map<std::string, std::uint64_t, std::less<>>> pins_;
 };
 

@@ -48,14 +48,14 @@ struct OwnersAreDetermined {
     Setup setup;
     OwnersTold placement;
   };
-  Placements placements;
+  const Placements& placements;
   std::vector<Told> told;
 
   Reason observe(const Event& event) {
-    const OwnersTold* const now = placements.observe(event);
+    const OwnersTold* const now = placements.latest;
     if (now == nullptr) return std::nullopt;
     const unsigned process = placements.seen.of(event.node).process;
-    const Setup& setup = placements.seen.setups[event.node];
+    const Setup& setup = placements.seen.setup_of(event.node);
     for (const Told& one : told) {
       const bool is_other = one.node != event.node || one.process != process;
       const bool must_agree = is_other && one.setup == setup &&
@@ -82,10 +82,9 @@ struct OwnersAreDetermined {
 // --- HR-S2 ---
 
 struct OwnerIsSuccessor {
-  Oracle oracle;
+  const Oracle& oracle;
 
   Reason observe(const Event& event) {
-    oracle.observe(event);
     const auto [question, reply] = oracle.seen.asked.answered<Owners, OwnersReply>(event);
     const Circle* const circle = question == nullptr ? nullptr : oracle.circle_of(event.node);
     if (circle == nullptr) return std::nullopt;
@@ -122,13 +121,13 @@ struct OwnerIsSuccessor {
 // --- HR-S3 ---
 
 struct JoinTakesOnlyForItself {
-  Placements placements;
+  const Placements& placements;
 
   Reason observe(const Event& event) {
-    const auto told = placements.observe_change(event);
+    const auto told = placements.change_at(event.node);
     const bool is_join = told && told->change.kind == Change::Kind::join;
     if (!is_join || told->before.members.empty()) return std::nullopt;
-    const NameNumber joined = placements.names.number_of(std::string_view(told->change.name));
+    const NameNumber joined = placements.number_of(told->change.name);
     const auto place = told->first_where(
         [joined](NameNumber before, NameNumber now) { return now != before && now != joined; });
     if (!place) return std::nullopt;
@@ -142,13 +141,13 @@ struct JoinTakesOnlyForItself {
 // --- HR-S4 ---
 
 struct LeaveMovesOnlyItsKeys {
-  Placements placements;
+  const Placements& placements;
 
   Reason observe(const Event& event) {
-    const auto told = placements.observe_change(event);
+    const auto told = placements.change_at(event.node);
     const bool is_leave = told && told->change.kind == Change::Kind::leave;
     if (!is_leave || told->now.members.empty()) return std::nullopt;
-    const NameNumber left = placements.names.number_of(std::string_view(told->change.name));
+    const NameNumber left = placements.number_of(told->change.name);
     const auto place = told->first_where([left](NameNumber before, NameNumber now) {
       const bool is_with_another = now != left && now != 0;
       return before == left ? !is_with_another : now != before;
@@ -164,10 +163,10 @@ struct LeaveMovesOnlyItsKeys {
 // --- HR-S5 ---
 
 struct InverseChangesRestore {
-  Placements placements;
+  const Placements& placements;
 
   Reason observe(const Event& event) {
-    const OwnersTold* const now = placements.observe(event);
+    const OwnersTold* const now = placements.latest;
     if (now == nullptr || now->changes < 2) return std::nullopt;
     const auto& changes = placements.seen.of(event.node).changes;
     const Change& first = changes[changes.size() - 2];
@@ -191,7 +190,7 @@ struct InverseChangesRestore {
 // --- HR-S6 ---
 
 struct CollisionsKeepBoth {
-  Oracle oracle;
+  const Oracle& oracle;
   struct Shown {
     std::vector<PlacedPoint> points;
     std::size_t changes = 0;  // how many the node had had
@@ -199,7 +198,6 @@ struct CollisionsKeepBoth {
   std::map<NodeId, Shown> shown;
 
   Reason observe(const Event& event) {
-    oracle.observe(event);
     if (is_crash(event)) shown.erase(event.node);
     const Circle* const circle = event.message == nullptr ? nullptr : oracle.circle_of(event.node);
     if (circle == nullptr) return std::nullopt;
@@ -211,8 +209,8 @@ struct CollisionsKeepBoth {
 
   Reason judge_points(NodeId node, const Circle& circle) {
     const RingSeen& ring = oracle.seen.of(node);
-    const std::uint32_t virtual_nodes = oracle.seen.setups[node].virtual_nodes;
-    for (const Pin& pin : oracle.seen.setups[node].pins) {
+    const std::uint32_t virtual_nodes = oracle.seen.setup_of(node).virtual_nodes;
+    for (const Pin& pin : oracle.seen.setup_of(node).pins) {
       const std::string name = pin.text.substr(0, pin.text.rfind('#'));
       const auto member = ring.members.find(name);
       const bool is_point =
@@ -273,12 +271,11 @@ struct ReplicasAreDistinct {
     std::size_t changes = 0;
     std::vector<std::vector<std::string>> nodes;
   };
-  Oracle oracle;
+  const Oracle& oracle;
   std::map<NodeId, Told> before;
   std::map<NodeId, std::pair<Keys, OwnersReply>> owners;  // on the present ring
 
   Reason observe(const Event& event) {
-    oracle.observe(event);
     const RingSeen& ring = oracle.seen.of(event.node);
     if (answer_of<MembershipReply>(event) != nullptr) owners.erase(event.node);
     const auto [owners_asked, told] = oracle.seen.asked.answered<Owners, OwnersReply>(event);
@@ -363,15 +360,13 @@ struct ReplicasAreDistinct {
 // --- HR-S8 ---
 
 struct EmptyAndSingleAreExplicit {
-  Placements placements;
+  const Placements& placements;
 
   Reason observe(const Event& event) {
-    const OwnersTold* const now = placements.observe(event);
+    const OwnersTold* const now = placements.latest;
     if (now == nullptr || now->members.size() > 1) return std::nullopt;
     const NameNumber expected =
-        now->members.empty()
-            ? NameNumber{0}
-            : placements.names.number_of(std::string_view(now->members.begin()->first));
+        now->members.empty() ? NameNumber{0} : placements.number_of(now->members.begin()->first);
     for (std::size_t i = 0; i < now->owners.size(); ++i) {
       if (now->owners[i] == expected) continue;
       return fmt::format("{} has {} and answers \"{}\" for {}", event.node,

@@ -43,19 +43,19 @@ struct SharesAreEven {
   static constexpr std::uint32_t virtual_nodes_min = 40;
   static constexpr double max_over_mean_max = 1.4;  // for 10 nodes with 160 points, or better
 
-  Placements placements;
+  const Placements& placements;
 
   Reason observe(const Event& event) {
-    const OwnersTold* const placement = placements.observe(event);
-    RingsSeen& seen = placements.seen;
+    const OwnersTold* const placement = placements.latest;
+    const RingsSeen& seen = placements.seen;
     const RingSeen& ring = seen.of(event.node);
     const bool is_judged = ring.members.size() >= 2 && ring.is_whole() &&
                            weights_are_equal(ring.members) &&
-                           seen.setups[event.node].virtual_nodes >= virtual_nodes_min;
+                           seen.setup_of(event.node).virtual_nodes >= virtual_nodes_min;
     if (!is_judged) return std::nullopt;
     const std::uint64_t points =
-        seen.setups[event.node].virtual_nodes * std::uint64_t{ring.members.begin()->second};
-    Names& names = placements.names;
+        seen.setup_of(event.node).virtual_nodes * std::uint64_t{ring.members.begin()->second};
+    Names names = placements.names;
     if (const auto* const reply = answer_of<PointsReply>(event)) {
       const Amounts arcs = arcs_by_node(names, reply->points);
       return judge(amounts_of(ring.members, names, arcs), points, 0, "arcs");
@@ -111,15 +111,16 @@ struct SharesAreEven {
 struct JoinMovesItsShare {
   static constexpr std::uint32_t virtual_nodes_min = 160;
 
-  Placements placements;
+  const Placements& placements;
 
   Reason observe(const Event& event) {
-    const auto told = placements.observe_change(event);
+    const auto told = placements.change_at(event.node);
     const RingSeen& ring = placements.seen.of(event.node);
-    const bool is_judged = told && told->change.kind == Change::Kind::join &&
-                           !told->before.members.empty() && weights_are_equal(ring.members) &&
-                           placements.seen.setups[event.node].virtual_nodes >= virtual_nodes_min &&
-                           told->now.owners.size() >= keys_per_node_min * ring.members.size();
+    const bool is_judged =
+        told && told->change.kind == Change::Kind::join && !told->before.members.empty() &&
+        weights_are_equal(ring.members) &&
+        placements.seen.setup_of(event.node).virtual_nodes >= virtual_nodes_min &&
+        told->now.owners.size() >= keys_per_node_min * ring.members.size();
     if (!is_judged) return std::nullopt;
     const std::size_t keys = told->now.owners.size();
     const std::size_t moved = count_moved(told->before, told->now);
@@ -135,13 +136,12 @@ struct JoinMovesItsShare {
 // --- HR-Q3 ---
 
 struct SharesFollowWeights {
-  RingsSeen seen;
+  const RingsSeen& seen;
 
   Reason observe(const Event& event) {
-    seen.observe(event);
     const auto* const reply = answer_of<PointsReply>(event);
     const RingSeen& ring = seen.of(event.node);
-    const std::uint32_t virtual_nodes = seen.setups[event.node].virtual_nodes;
+    const std::uint32_t virtual_nodes = seen.setup_of(event.node).virtual_nodes;
     const bool is_judged =
         reply != nullptr && ring.is_whole() && ring.members.size() >= 2 && virtual_nodes >= 200;
     if (!is_judged) return std::nullopt;
@@ -166,10 +166,10 @@ struct SharesFollowWeights {
 // --- Sometimes ---
 
 struct KeysMove {
-  Placements placements;
+  const Placements& placements;
 
   Reason observe(const Event& event) {
-    const auto told = placements.observe_change(event);
+    const auto told = placements.change_at(event.node);
     const auto place =
         told ? told->first_where([](NameNumber before, NameNumber now) { return now != before; })
              : std::nullopt;
@@ -181,10 +181,9 @@ struct KeysMove {
 };
 
 struct KeysWrap {
-  Oracle oracle;
+  const Oracle& oracle;
 
   Reason observe(const Event& event) {
-    oracle.observe(event);
     const auto [question, reply] = oracle.seen.asked.answered<Owners, OwnersReply>(event);
     const Circle* const circle = question == nullptr ? nullptr : oracle.circle_of(event.node);
     if (circle == nullptr || circle->points.empty()) return std::nullopt;
@@ -215,11 +214,10 @@ struct PointsCollide {
 
 // One key on two nodes: the first of them was full.
 struct FullNodesArePassed {
-  Asked asked;
+  const Asked& asked;
   std::map<std::string, std::set<std::string>> places;
 
   Reason observe(const Event& event) {
-    if (event.message != nullptr) asked.observe(event);
     const auto [question, reply] = asked.answered<Assign, AssignReply>(event);
     if (question == nullptr) return std::nullopt;
     for (std::size_t i = 0; i < reply->nodes.size(); ++i) {

@@ -22,11 +22,10 @@ struct LoadIsBounded {
     std::uint64_t by = 0;
     Reason reason;
   };
-  RingsSeen seen;
+  const RingsSeen& seen;
   LoadsSeen loads;
 
   Reason observe(const Event& event) {
-    seen.observe(event);
     loads.observe(event, seen);
     const auto* const reply = answer_of<AssignReply>(event);
     const RingSeen& ring = seen.of(event.node);
@@ -53,7 +52,7 @@ struct LoadIsBounded {
             fmt::format("after {} requests {} carries {}; with {} nodes and a factor of {}% it may "
                         "carry {}",
                         loads.assigned(judged), node, load, ring.members.size(),
-                        seen.setups[judged].load_percent, most)};
+                        seen.setup_of(judged).load_percent, most)};
   }
 };
 
@@ -61,12 +60,11 @@ struct LoadIsBounded {
 
 struct OneViewPerVersion {
   using Place = std::pair<RingVersion, std::string>;  // a key in one version of the ring
-  RingsSeen seen;
+  const RingsSeen& seen;
   std::map<Place, std::string> owners;  // as nodes told them
   std::map<Place, NodeId> accepted_by;
 
   Reason observe(const Event& event) {
-    seen.observe(event);
     learn(event);
     const auto [put, reply] = seen.asked.answered<Put, PutReply>(event);
     if (put == nullptr || reply->status != PutStatus::accepted) return std::nullopt;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -20,16 +21,15 @@ namespace {
 // --- LB-S5 ---
 
 struct TheListCounts {
-  Balancers balancers;
+  const Balancers& balancers;
   std::map<NodeId, ListVersion> highest;  // that a balancer was sent
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     Reason reason = judge(event);
     if (check::is_crash(event)) highest.erase(event.node);
     if (const auto* const list = delivered<SetBackends>(event)) {
       highest[event.node] = std::max(highest[event.node], list->version);
     }
-    balancers.observe(event);
     return reason;
   }
   Reason judge(const Event& event) {
@@ -72,11 +72,10 @@ struct Desk {
 };
 
 struct Desks {
-  Balancers balancers;
+  const Balancers& balancers;
   std::map<NodeId, Desk> all;
 
   void observe(const Event& event) {
-    balancers.observe(event);
     if (check::is_crash(event)) all.erase(event.node);
     if (balancers.find(event.node) == nullptr) return;
     Desk& desk = all[event.node];
@@ -99,13 +98,13 @@ struct Desks {
       asked.told = response->status;
     }
   }
-  const Asked& asked(NodeId balancer, RequestNumber request) {
-    return all[balancer].requests[request];
+  const Asked& asked(NodeId balancer, RequestNumber request) const {
+    return value_at(value_at(all, balancer).requests, request);
   }
   // A backend that may be picked, and has not had this request.
-  std::optional<NodeId> untried(NodeId balancer, RequestNumber request) {
+  std::optional<NodeId> untried(NodeId balancer, RequestNumber request) const {
     const auto& tried = asked(balancer, request).attempts;
-    for (const auto& one : balancers.find(balancer)->usable()) {
+    for (const auto& one : balancers.find(balancer)->usable) {
       const bool is_new = std::none_of(tried.begin(), tried.end(), [&](const Attempt& attempt) {
         return attempt.backend == one.first;
       });
@@ -118,21 +117,20 @@ struct Desks {
 // What is the same for S7, S9 and S10: `Rule` judges each such message of a balancer by its desk.
 template <typename Message, typename Rule>
 struct EachSent {
-  Desks desks;
+  static constexpr std::array heeds{EventKind::send};
+  const Desks& desks;
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     const auto* const message = sent<Message>(event);
     const Seen* const seen = message == nullptr ? nullptr : desks.balancers.find(event.node);
-    Reason reason = seen == nullptr ? Reason{} : Rule::judge(event, *message, *seen, desks);
-    desks.observe(event);
-    return reason;
+    return seen == nullptr ? Reason{} : Rule::judge(event, *message, *seen, desks);
   }
 };
 
 // --- LB-S7 ---
 
 struct RetriesAreBounded {
-  static Reason judge(const Event& event, const Call& call, const Seen& seen, Desks& desks) {
+  static Reason judge(const Event& event, const Call& call, const Seen& seen, const Desks& desks) {
     if (call.attempt == 1) return std::nullopt;
     const auto& tried = desks.asked(event.node, call.request).attempts;
     const std::string who = fmt::format("{} sends request {} again", event.node, call.request);
@@ -152,7 +150,7 @@ struct RetriesAreBounded {
     if (was_tried && other) {
       return fmt::format("{} to {}, which has failed; {} was not asked", who, event.peer, *other);
     }
-    const Spending& spent = desks.all[event.node].spending;
+    const Spending& spent = value_at(desks.all, event.node).spending;
     const std::uint64_t allowed =
         seen.config.retry_percent * spent.requests / 100 + seen.config.retry_burst + 1;
     if (spent.retries < allowed) return std::nullopt;
@@ -164,12 +162,12 @@ struct RetriesAreBounded {
 
 struct RetriesAreMade {
   static Reason judge(const Event& event, const Response& response, const Seen& seen,
-                      Desks& desks) {
+                      const Desks& desks) {
     if (response.status != Status::failed) return std::nullopt;
     const Asked& asked = desks.asked(event.node, response.request);
     if (asked.told == response.status) return std::nullopt;  // once more
     const std::size_t attempts = asked.attempts.size();
-    const Desk& desk = desks.all[event.node];
+    const Desk& desk = value_at(desks.all, event.node);
     const bool is_affordable =
         100 * (desk.spending.retries + 1) <
         seen.config.retry_percent * desk.different + std::uint64_t{100} * seen.config.retry_burst;
@@ -184,7 +182,7 @@ struct RetriesAreMade {
 
 struct AnswersAreTrue {
   static Reason judge(const Event& event, const Response& response, const Seen& seen,
-                      Desks& desks) {
+                      const Desks& desks) {
     const Asked& asked = desks.asked(event.node, response.request);
     if (asked.answers >= asked.arrivals) {
       return fmt::format(
@@ -203,9 +201,9 @@ struct AnswersAreTrue {
       return is_served ? Reason{} : complaint("is served, and no backend has said so");
     }
     if (response.status == Status::unavailable) {
-      const bool has_one = !seen.usable().empty() && seen.offered.empty();
+      const bool has_one = !seen.usable.empty() && seen.offered.empty();
       return has_one ? complaint(fmt::format("finds no backend, and there is {}",
-                                             seen.usable().begin()->first))
+                                             seen.usable.begin()->first))
                      : Reason{};
     }
     if (attempts.empty()) return complaint("has failed, and has asked no backend");
@@ -218,15 +216,14 @@ struct AnswersAreTrue {
 // --- LB-L3 ---
 
 struct RequestsAreAnswered {
-  check::Calm calm;
-  Balancers balancers;
+  const check::Calm& calm;
+  const Balancers& balancers;
   std::map<std::pair<NodeId, RequestNumber>, Time> open;  // and its latest call
   std::set<std::pair<NodeId, RequestNumber>> answered;
+  Time nothing_before{};  // no request can be overdue until then
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
-    calm.observe(event);
-    balancers.observe(event);
     if (check::is_crash(event)) {
       std::erase_if(open, [&](const auto& one) { return one.first.first == event.node; });
       std::erase_if(answered, [&](const auto& one) { return one.first == event.node; });
@@ -244,15 +241,18 @@ struct RequestsAreAnswered {
     }
     return reason;
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const check::Ending& ending) { return judge(ending.time); }
 
-  Reason judge(Time now) const {
+  Reason judge(Time now) {
     constexpr Duration grace = 50ms;
-    if (!calm.all_connected()) return std::nullopt;
+    if (now <= nothing_before || !calm.all_connected()) return std::nullopt;
+    nothing_before = now + grace;
     for (const auto& [key, since] : open) {
       const BalancerConfig& config = balancers.find(key.first)->config;
       const Duration allowed = clock_error * config.call_timeout + grace;
-      if (now - std::max(since, calm.since()) <= allowed) continue;
+      const Time due = std::max(since, calm.since()) + allowed;
+      nothing_before = std::min(nothing_before, due);
+      if (now <= due) continue;
       return fmt::format("{} has done nothing for request {} since {}, and has not answered it",
                          key.first, key.second, to_string(since));
     }

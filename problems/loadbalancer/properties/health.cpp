@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstdint>
 #include <map>
@@ -21,15 +22,13 @@ using Pair = std::pair<NodeId, NodeId>;  // a balancer and one of its backends
 // --- LB-S3 ---
 
 struct WhoIsOutGetsNothing {
-  check::Calm calm;
-  Balancers balancers;
+  const check::Calm& calm;
+  const Balancers& balancers;
   std::map<NodeId, Time> dead;
   std::map<Pair, Time> trials;  // the latest call to a dead backend that was allowed
 
   Reason observe(const Event& event) {
     Reason reason = judge(event);
-    calm.observe(event);
-    balancers.observe(event);
     if (check::is_crash(event)) dead.try_emplace(event.node, event.time);
     if (check::is_boot(event)) dead.erase(event.node);
     return reason;
@@ -95,7 +94,8 @@ struct Pulse {
 };
 
 struct Pulses {
-  Balancers balancers;
+  const check::Calm& calm;
+  const Balancers& balancers;
   std::map<Pair, Pulse> all;
 
   void observe(const Event& event) {
@@ -104,7 +104,6 @@ struct Pulses {
     if (check::is_crash(event)) {
       std::erase_if(all, [&](const auto& one) { return one.first.first == event.node; });
     }
-    balancers.observe(event);
     if (sent<BackendsSet>(event) != nullptr && seen != nullptr) {  // who comes back begins anew
       std::erase_if(all, [&](const auto& one) {
         return one.first.first == event.node && !seen->weights.contains(one.first.second);
@@ -125,6 +124,7 @@ struct Pulses {
       pulse.probes.answered_at = event.time;
     } else if (const auto* const call = sent<Call>(event)) {
       pulse.calls.open[{call->request, call->attempt}] = event.time;
+      if (call->attempt == 1) begin_waits(event, seen);
       for (auto& [pair, other] : all) other.calls.waits += pair.first == event.node ? 1 : 0;
       pulse.calls.waits = 0;
     } else if (const auto* const reply = delivered<CallReply>(event)) {
@@ -159,6 +159,18 @@ struct Pulses {
       for (auto& [pair, other] : all) other.calls.waits = 0;
     }
   }
+  // A backend that was never probed or called waits too.
+  void begin_waits(const Event& event, const Seen& seen) {
+    if (!is_steady(seen, event.time)) return;
+    for (const auto& one : seen.usable) all.try_emplace({event.node, one.first});
+  }
+
+  // Nobody is out, and nothing has happened for as long as a call may take.
+  bool is_steady(const Seen& seen, Time now) const {
+    const Time since = std::max(calm.since(), seen.marked_at);
+    return seen.out.empty() && now - since >= clock_error * seen.config.call_timeout;
+  }
+
   // Calls that have failed for want of an answer, at the latest by now.
   static std::uint32_t overdue(const Pulse& pulse, const Seen& seen, Time now) {
     return static_cast<std::uint32_t>(
@@ -175,27 +187,24 @@ struct WhoIsWellIsUsed {
     Time since{};
     State state{};
   };
-  check::Calm calm;
-  Pulses pulses;
+  const check::Calm& calm;
+  const Pulses& pulses;
   std::map<Pair, Due> due;  // what must be marked before the next moment
 
-  Reason observe(const Event& event) {
-    calm.observe(event);
+  Reason observe_before(const Event& event) {
     Reason reason = judge_due(event.time);
     if (!reason) reason = judge(event);
     if (check::is_crash(event)) {
       std::erase_if(due, [&](const auto& one) { return one.first.first == event.node; });
     }
     if (sent<Probe>(event) != nullptr) note_probes(event);
-    pulses.observe(event);
-    if (delivered<CallReply>(event) != nullptr) note_calls(event);
     return reason;
   }
   // The next probe is due, so it is known whether the one before has failed.
   void note_probes(const Event& event) {
     const Seen* const seen = pulses.balancers.find(event.node);
     if (seen == nullptr || !seen->weights.contains(event.peer)) return;
-    const Pulse& pulse = pulses.all[{event.node, event.peer}];
+    const Pulse& pulse = value_at(pulses.all, {event.node, event.peer});
     const auto out = seen->out.find(event.peer);
     const bool is_down = out != seen->out.end() && out->second == State::down;
     if (out == seen->out.end() && pulse.probes.unanswered >= seen->config.down_after) {
@@ -205,12 +214,13 @@ struct WhoIsWellIsUsed {
       due[{event.node, event.peer}] = {event.time, State::available};
     }
   }
-  void note_calls(const Event& event) {
+  void observe(const Event& event) {
+    if (delivered<CallReply>(event) == nullptr) return;
     const Seen* const seen = pulses.balancers.find(event.node);
     if (seen == nullptr || !seen->weights.contains(event.peer)) return;
     const bool is_below_cap =
         100 * (seen->ejected() + 1) <= seen->config.ejected_percent * seen->weights.size();
-    const Pulse& pulse = pulses.all[{event.node, event.peer}];
+    const Pulse& pulse = value_at(pulses.all, {event.node, event.peer});
     const bool may_wait = !seen->out.empty() && !is_below_cap;
     if (pulse.calls.surely_failed_at != event.time) return;  // late, or for the second time
     if (may_wait || pulse.calls.surely_failed < seen->config.eject_after) return;
@@ -254,7 +264,7 @@ struct WhoIsWellIsUsed {
   Reason judge_mark(const Event& event, const Marked& marked) {
     const Seen& seen = *pulses.balancers.find(event.node);
     const BalancerConfig& config = seen.config;
-    const Pulse& pulse = pulses.all[{event.node, marked.backend}];
+    const Pulse& pulse = value_at(pulses.all, {event.node, marked.backend});
     const auto out = seen.out.find(marked.backend);
     const std::string who = fmt::format("{} takes {}", event.node, marked.backend);
     if (marked.state == State::down) {
@@ -295,10 +305,9 @@ struct WhoIsWellIsUsed {
   // many were out goes with its next failure.
   Reason judge_silence(const Event& event, const Seen& seen) {
     const Duration late = clock_error * seen.config.call_timeout;
-    const Time since = std::max(calm.since(), seen.marked_at);
-    if (!seen.out.empty() || event.time - since < late) return std::nullopt;
-    for (const auto& one : seen.usable()) {
-      const Pulse& pulse = pulses.all[{event.node, one.first}];
+    if (!pulses.is_steady(seen, event.time)) return std::nullopt;
+    for (const auto& one : seen.usable) {
+      const Pulse& pulse = value_at(pulses.all, {event.node, one.first});
       const auto lost = static_cast<std::uint32_t>(
           std::count_if(pulse.calls.open.begin(), pulse.calls.open.end(), [&](const auto& call) {
             return call.second > pulse.calls.counts_since && event.time - call.second >= late;
@@ -315,7 +324,7 @@ struct WhoIsWellIsUsed {
     const bool is_panic = seen.is_panic();
     const bool is_in_doubt = is_panic && !seen.goes_in_turns();
     if (seen.config.policy == Policy::least_reported || is_in_doubt) return std::nullopt;
-    const auto usable = seen.usable();
+    const auto& usable = seen.usable;
     const std::uint64_t enough = seen.goes_in_turns() ? 3 * total_of(usable) : 20 * usable.size();
     for (const auto& one : usable) {
       const auto found = pulses.all.find({event.node, one.first});
@@ -339,14 +348,12 @@ struct WhoIsWellIsUsed {
 // --- LB-L2 ---
 
 struct WhoIsWellAgainComesBack {
-  check::Calm calm;
-  Pulses pulses;
+  const check::Calm& calm;
+  const Pulses& pulses;
   std::map<Pair, Time> out_since;
 
   Reason observe(const Event& event) {
     Reason reason = judge(event);
-    calm.observe(event);
-    pulses.observe(event);
     if (const auto* const marked = output_of<Marked>(event)) {
       if (marked->state == State::available) {
         out_since.erase({event.node, marked->backend});
@@ -369,7 +376,7 @@ struct WhoIsWellAgainComesBack {
           state == State::down
               ? (seen->config.up_after + 2) * seen->config.probe_interval
               : seen->config.ejection_time *
-                        std::max(pulses.all[{event.node, backend}].marks.ejections, 1U) +
+                        std::max(value_at(pulses.all, {event.node, backend}).marks.ejections, 1U) +
                     50ms;
       if (event.time - since <= clock_error * allowed) continue;
       return fmt::format("{} is up and connected since {}, and {} has not taken it back", backend,
@@ -382,10 +389,10 @@ struct WhoIsWellAgainComesBack {
 // --- LB-Q3 ---
 
 struct MostStayIn {
-  Balancers balancers;
+  static constexpr std::array heeds{EventKind::emit};
+  const Balancers& balancers;
 
   Reason observe(const Event& event) {
-    balancers.observe(event);
     const auto* const marked = output_of<Marked>(event);
     const Seen* const seen = marked == nullptr ? nullptr : balancers.find(event.node);
     if (seen == nullptr || marked->state != State::ejected) return std::nullopt;
@@ -407,13 +414,11 @@ struct FailingFastDoesNotPay {
     double picks = 0;          // of the balancer since there were enough of them
     double own = 0;
   };
-  check::Calm calm;
-  Balancers balancers;
+  const check::Calm& calm;
+  const Balancers& balancers;
   std::map<Pair, Run> runs;
 
   Reason observe(const Event& event) {
-    calm.observe(event);
-    balancers.observe(event);
     const Seen* const seen = balancers.find(event.node);
     if (seen == nullptr) return std::nullopt;
     if (const auto* const reply = delivered<CallReply>(event)) {

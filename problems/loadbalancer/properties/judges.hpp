@@ -21,6 +21,7 @@ namespace dsys::loadbalancer {
 using check::delivered;
 using check::Reason;
 using check::sent;
+using check::value_at;
 
 std::vector<Property> rotation_properties();
 std::vector<Property> health_properties();
@@ -49,6 +50,7 @@ struct Seen {
   std::map<NodeId, std::uint32_t> weights;              // of the list that it goes by
   std::map<ListVersion, std::vector<Backend>> offered;  // that it was sent, and has not confirmed
   std::map<NodeId, State> out;                          // what it has taken out
+  std::map<NodeId, std::uint32_t> usable;               // who may be picked, with its weight
   std::uint64_t changes = 0;  // grows when others may be picked than before
   Time marked_at{};           // when it has taken out or back the latest
 
@@ -56,7 +58,7 @@ struct Seen {
     weights.clear();
     for (const Backend& one : list) weights[one.name] = one.weight;
     std::erase_if(out, [&](const auto& one) { return !weights.contains(one.first); });
-    ++changes;
+    note_change();
   }
   bool is_in_list(NodeId backend) const {
     const auto found = weights.find(backend);
@@ -70,14 +72,12 @@ struct Seen {
   bool is_panic() const {
     return 100 * (weights.size() - out.size()) < config.panic_percent * weights.size();
   }
-  // Those that may be picked, with their weights.
-  std::map<NodeId, std::uint32_t> usable() const {
-    std::map<NodeId, std::uint32_t> all;
+  void note_change() {
+    ++changes;
+    usable.clear();
     for (const auto& [name, weight] : weights) {
-      const bool is_usable = weight > 0 && (is_panic() || !out.contains(name));
-      if (is_usable) all.emplace_hint(all.end(), name, weight);
+      if (weight > 0 && (is_panic() || !out.contains(name))) usable[name] = weight;
     }
-    return all;
   }
   bool goes_in_turns() const { return config.policy == Policy::round_robin; }
 };
@@ -88,7 +88,7 @@ inline std::uint64_t total_of(const std::map<NodeId, std::uint32_t>& weights) {
                          [](std::uint64_t sum, const auto& one) { return sum + one.second; });
 }
 
-// All balancers, as far as they are known. To be shown each event after it was judged.
+// All balancers, as far as they are known.
 struct Balancers {
   std::map<NodeId, Seen> all;
 
@@ -96,7 +96,6 @@ struct Balancers {
     const auto found = all.find(balancer);
     return found == all.end() ? nullptr : &found->second;
   }
-  // Of whoever has sent this call.
   void observe(const Event& event) {
     if (const auto* const given = output_of<Given>(event)) {
       Seen& seen = all.try_emplace(given->balancer).first->second;
@@ -121,13 +120,13 @@ struct Balancers {
       seen.take(offer->second);
       seen.offered.erase(seen.offered.begin(), std::next(offer));
     } else if (const auto* const marked = output_of<Marked>(event)) {
-      ++seen.changes;
       seen.marked_at = event.time;
       if (marked->state == State::available) {
         seen.out.erase(marked->backend);
       } else if (seen.weights.contains(marked->backend)) {
         seen.out[marked->backend] = marked->state;
       }
+      seen.note_change();
     }
   }
 };

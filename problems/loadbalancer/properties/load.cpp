@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstdint>
 #include <map>
@@ -43,17 +44,13 @@ bool is_busier(const Load& one, const Load& other) {
 }
 
 struct TheBusiestIsSpared {
-  check::Calm calm;
-  Balancers balancers;
-  OpenCalls calls;
+  const check::Calm& calm;
+  const Balancers& balancers;
+  const OpenCalls& calls;
   std::map<std::pair<NodeId, NodeId>, std::uint32_t> reported;  // to a balancer, by a backend
   std::map<NodeId, std::pair<std::uint64_t, Time>> changes;     // of each balancer, and since when
 
-  Reason observe(const Event& event) {
-    calm.observe(event);
-    Reason reason = judge(event);
-    balancers.observe(event);
-    calls.observe(event);
+  void observe(const Event& event) {
     if (const auto* const probed = delivered<ProbeReply>(event)) {
       reported[{event.node, event.peer}] = probed->requests;
     }
@@ -61,9 +58,8 @@ struct TheBusiestIsSpared {
     if (seen != nullptr && changes[event.node].first != seen->changes) {
       changes[event.node] = {seen->changes, event.time};
     }
-    return reason;
   }
-  Reason judge(const Event& event) {
+  Reason observe_before(const Event& event) {
     const auto* const call = picked(event);
     const Seen* const seen = call == nullptr ? nullptr : balancers.find(event.node);
     if (seen == nullptr || seen->goes_in_turns()) return std::nullopt;
@@ -71,7 +67,7 @@ struct TheBusiestIsSpared {
     const Time changed = changes[event.node].second;
     const bool are_all_warm =
         changed == Time{} || event.time - changed > clock_error * seen->config.slow_start;
-    const auto usable = seen->usable();
+    const auto& usable = seen->usable;
     const bool is_clear = are_all_warm && usable.size() >= 3 && usable.contains(event.peer) &&
                           (is_by_calls || is_undisturbed(calm));
     if (!is_clear) return std::nullopt;
@@ -79,7 +75,7 @@ struct TheBusiestIsSpared {
     const auto load_of = [&](NodeId backend, std::uint32_t weight) -> Load {
       if (!is_by_calls) return {reported[{event.node, backend}], weight};
       const Duration sure = seen->config.call_timeout / clock_error;
-      const auto& open = calls.all[event.node][backend];
+      const auto& open = value_at(value_at(calls.all, event.node), backend);
       const auto count = std::count_if(open.begin(), open.end(), [&](const auto& one) {
         return backend != event.peer || event.time - one.second < sure;
       });
@@ -100,11 +96,10 @@ struct TheBusiestIsSpared {
 
 struct NoQueueGrows {
   static constexpr int most = 10;  // seen in 200 runs of 20,000 requests: 4 to 6
-  check::Calm calm;
+  const check::Calm& calm;
   std::map<NodeId, int> queues;
 
   Reason observe(const Event& event) {
-    calm.observe(event);
     if (delivered<Call>(event) != nullptr && ++queues[event.node] > most && is_undisturbed(calm)) {
       return fmt::format("{} has {} requests at once", event.node, queues[event.node]);
     }
@@ -117,16 +112,16 @@ struct NoQueueGrows {
 
 // One moment after the other, at which each balancer picks.
 struct BalancersDiffer {
+  static constexpr std::array heeds{EventKind::send};
   static constexpr Duration moment = 20ms;
   static constexpr std::size_t enough = 10;  // of balancers, and of backends
-  Balancers balancers;
+  const Balancers& balancers;
   Time begin{};
   std::map<NodeId, std::size_t> picks;
   std::size_t total = 0;
   std::optional<Time> herd;  // the first moment at which most picked the same: it can be chance
 
   Reason observe(const Event& event) {
-    balancers.observe(event);
     const Seen* const seen = picked(event) == nullptr ? nullptr : balancers.find(event.node);
     if (seen == nullptr || seen->weights.size() < enough || balancers.all.size() < enough) {
       return std::nullopt;
@@ -155,26 +150,25 @@ struct NewcomersWarmUp {
     double picks = 0;
     double own = 0;
   };
-  check::Calm calm;
-  Balancers balancers;
+  const check::Calm& calm;
+  const Balancers& balancers;
   std::map<std::pair<NodeId, NodeId>, Start> young;
+  std::map<NodeId, std::uint32_t> known;  // usable before this event
+
+  void observe_before(const Event& event) { known = value_at(balancers.all, event.node).usable; }
 
   Reason observe(const Event& event) {
-    calm.observe(event);
-    const Seen* const before = balancers.find(event.node);
-    const auto known = before == nullptr ? std::map<NodeId, std::uint32_t>{} : before->usable();
-    balancers.observe(event);
     const Seen* const seen = balancers.find(event.node);
     if (seen == nullptr || seen->goes_in_turns()) return std::nullopt;
     if (!known.empty()) {
-      for (const auto& one : seen->usable()) {
+      for (const auto& one : seen->usable) {
         if (!known.contains(one.first)) young[{event.node, one.first}] = {.since = event.time};
       }
     }
     return sent<Call>(event) == nullptr ? std::nullopt : judge(event, *seen);
   }
   Reason judge(const Event& event, const Seen& seen) {
-    const auto all = static_cast<double>(seen.usable().size());
+    const auto all = static_cast<double>(seen.usable.size());
     for (auto& [pair, start] : young) {
       constexpr double enough = 100;  // before that a few are many
       const bool is_over = event.time - start.since > seen.config.slow_start / clock_error;

@@ -25,14 +25,14 @@ struct Stretch {
   std::int64_t open = 0;  // requests without an answer
 
   void note_retry(const Seen& seen) {
-    unsettled = std::max(unsettled, total_of(seen.usable())) + 1;
+    unsettled = std::max(unsettled, total_of(seen.usable)) + 1;
     is_first = false;
     begins = true;
   }
   // Whether this pick counts.
   bool take(const Seen& seen) {
     if (changes != seen.changes) {
-      const std::uint64_t now = total_of(seen.usable());
+      const std::uint64_t now = total_of(seen.usable);
       is_first = changes == 0;
       unsettled += is_first ? 0 : weight + now;
       changes = seen.changes;
@@ -53,7 +53,7 @@ struct EachPick {
     Stretch stretch;
     State state;
   };
-  Balancers balancers;
+  const Balancers& balancers;
   std::map<NodeId, Row> rows;
 
   Reason observe(const Event& event) {
@@ -61,7 +61,6 @@ struct EachPick {
     if (check::is_crash(event)) rows.erase(event.node);
     if (delivered<Request>(event) != nullptr) ++rows[event.node].stretch.open;
     if (sent<Response>(event) != nullptr) --rows[event.node].stretch.open;
-    balancers.observe(event);
     return reason;
   }
   Reason judge(const Event& event) {
@@ -90,7 +89,7 @@ struct NobodyIsPassedOver {
   std::deque<std::pair<NodeId, RequestNumber>> picks;  // the latest, one fewer than backends
 
   Reason judge(const Event& event, const Call& call, const Seen& seen, const Stretch&) {
-    const auto usable = seen.usable();
+    const auto& usable = seen.usable;
     if (!are_equal(usable) || !usable.contains(event.peer)) return std::nullopt;
     while (picks.size() >= usable.size()) picks.pop_front();
     const auto earlier = std::find_if(picks.begin(), picks.end(),
@@ -115,7 +114,7 @@ struct WeightsAreExact {
   std::uint64_t total = 0;
 
   Reason judge(const Event& event, const Call& /*call*/, const Seen& seen, const Stretch& stretch) {
-    const auto usable = seen.usable();
+    const auto& usable = seen.usable;
     if (!usable.contains(event.peer)) return std::nullopt;  // LB-S3 and LB-S5 see to that
     ++picks[event.peer];
     ++total;
@@ -138,7 +137,7 @@ struct PicksAreSpreadOut {
   std::int64_t total = 0;
 
   Reason judge(const Event& event, const Call& call, const Seen& seen, const Stretch&) {
-    const auto usable = seen.usable();
+    const auto& usable = seen.usable;
     const bool is_covered = are_equal(usable);  // by LB-S1
     if (is_covered || !usable.contains(event.peer)) return std::nullopt;
     ++picks[event.peer];
@@ -160,7 +159,7 @@ struct CountsStayEven {
   std::map<NodeId, std::uint64_t> picks;
 
   Reason judge(const Event& event, const Call& call, const Seen& seen, const Stretch& stretch) {
-    const auto usable = seen.usable();
+    const auto& usable = seen.usable;
     if (!are_equal(usable) || !usable.contains(event.peer)) return std::nullopt;
     const std::uint64_t now = ++picks[event.peer];
     if (stretch.open < 2) return std::nullopt;  // none overlaps: LB-S1

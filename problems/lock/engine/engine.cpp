@@ -40,24 +40,15 @@ class LockVenue final : public live::Venue {
 
 // LK-S6 asks a client to stop before its lease ends, which it can only if etcd keeps its word. A
 // leader that wakes from a pause may not (etcd's issue 15247).
-struct BeliefInKeptLeases {
-  static constexpr auto id = "LK-S6";
-  std::unique_ptr<check::Judge> strict =
-      problem::properties_named(parts().properties, {id}).at(0).make_judge();
-
-  std::optional<std::string> observe(const Event& event) const {
-    const auto* const ended = output_of<LeaseEnded>(event);
-    if (ended != nullptr && ended->cause == broken_promise) return std::nullopt;
-    return strict->observe(event);
-  }
-};
+check::Reason belief_in_kept_leases(const Event& event, check::Judge& strict) {
+  const auto* const ended = output_of<LeaseEnded>(event);
+  if (ended != nullptr && ended->cause == broken_promise) return std::nullopt;
+  return strict.observe(event);
+}
 
 problem::Parts parts_on_etcd() {
   problem::Parts all = parts();
-  for (auto& [text, make_judge] : all.properties) {
-    if (text.id == BeliefInKeptLeases::id)
-      make_judge = check::always<BeliefInKeptLeases>({}).make_judge;
-  }
+  check::allow(all.properties, "LK-S6", belief_in_kept_leases);
   return all;
 }
 

@@ -112,12 +112,11 @@ struct RoundsAreDoneOnce {
     std::uint32_t rounds_done = 0;  // in this life
   };
 
+  const Trouble& trouble;
   std::map<NodeId, Task> tasks;
   std::map<NodeId, Round> rounds;
-  Trouble trouble;
 
   Reason observe(const Event& event) {
-    trouble.observe(event);
     if (const auto* const task = output_of<Task>(event)) tasks[task->client] = *task;
     if (is_crash(event)) rounds.erase(event.node);
     const auto task = tasks.find(event.node);

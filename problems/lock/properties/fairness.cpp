@@ -27,13 +27,11 @@ struct FirstComeFirstServed {
     Time at{};
   };
 
-  Ledger ledger;
-  Trouble trouble;
+  const Ledger& ledger;
+  const Trouble& trouble;
   std::vector<Attempt> queue;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
-    trouble.observe(event);
     if (const auto lease = lease_of_attempt(event)) note_attempt({event.peer, *lease, event.time});
     const bool begins_anew = is_crash(event) || output_of<Requested>(event) != nullptr;
     if (begins_anew || output_of<Lost>(event) != nullptr) forget(event.node);
@@ -89,9 +87,9 @@ struct FirstComeFirstServed {
 struct NoHerd {
   using WatchName = std::pair<NodeId, Call>;
 
-  Ledger ledger;
-  Trouble trouble;
-  Wanting wanting;
+  const Ledger& ledger;
+  const Trouble& trouble;
+  const Wanting& wanting;
   std::set<NodeId> old_waiters;                   // from before the release
   std::set<WatchName> watches;                    // that reached the store, of these sessions
   std::map<Revision, std::set<NodeId>> woken_by;  // a removal
@@ -100,9 +98,6 @@ struct NoHerd {
   unsigned requests = 0;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
-    trouble.observe(event);
-    wanting.observe(event);
     if (output_of<Released>(event) != nullptr) begin(event);
     if (output_of<Acquired>(event) != nullptr) is_changing_hands = false;
     if (output_of<Requested>(event) != nullptr || is_crash(event)) {

@@ -21,7 +21,7 @@ namespace {
 // --- LK-S2 ---
 
 struct StaleWritesAreRefused {
-  Ledger ledger;
+  const Ledger& ledger;
   // The ownership in which a client last sent this, by its grant; 0: in none. A client that comes
   // back after a crash may count its calls from 1 again.
   using Request = std::pair<NodeId, std::pair<Call, Revision>>;
@@ -29,7 +29,6 @@ struct StaleWritesAreRefused {
   Revision latest_served = 0;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
     if (event.kind == EventKind::send) note_sending(event);
     if (const auto* const served = output_of<Served>(event)) return judge(*served);
     if (const auto* const refused = output_of<Refused>(event)) return judge(*refused);

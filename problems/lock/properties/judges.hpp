@@ -15,6 +15,7 @@ namespace dsys::lock {
 
 using check::is_crash;
 using check::Reason;
+using check::value_at;
 
 std::vector<Property> safety_properties();
 std::vector<Property> fencing_properties();

@@ -20,15 +20,12 @@ constexpr Duration repeat_within = 1s;  // three request time-outs, and the mess
 // --- LK-L1 ---
 
 struct TheLockIsGrantedAgain {
-  Ledger ledger;
-  Trouble trouble;
-  Wanting wanting;
+  const Ledger& ledger;
+  const Trouble& trouble;
+  const Wanting& wanting;
   Time moved_at{};  // when a client last got the lock, or gave it back
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
-    trouble.observe(event);
-    wanting.observe(event);
     const bool moves = output_of<Acquired>(event) != nullptr ||
                        output_of<Released>(event) != nullptr || output_of<Lost>(event) != nullptr;
     if (moves) moved_at = event.time;
@@ -66,21 +63,18 @@ struct ReleaseIsPrompt {
     Time at{};
   };
 
-  Ledger ledger;
-  Trouble trouble;
-  Wanting wanting;
+  const Ledger& ledger;
+  const Trouble& trouble;
+  const Wanting& wanting;
   std::optional<HandOver> hand_over;
   Time removed_at{};  // a key, at last: then it was somebody's turn
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     const bool moves_on = output_of<Acquired>(event) != nullptr;
     auto late = moves_on ? std::nullopt : judge(event.time);
     if (moves_on) hand_over.reset();
-    ledger.observe(event);
-    trouble.observe(event);
-    wanting.observe(event);
     if (output_of<Released>(event) != nullptr) {
-      hand_over = HandOver{event.node, ledger.latest[event.node].granted_at, event.time};
+      hand_over = HandOver{event.node, value_at(ledger.latest, event.node).granted_at, event.time};
     }
     if (output_of<KeyRemoved>(event) != nullptr) removed_at = event.time;
     return late;
@@ -129,17 +123,14 @@ struct ReleaseIsPrompt {
 // that is lost costs nobody the lock. And whatever happens, an owner that nobody has told otherwise
 // does not give up while its lease is certain to live.
 struct HoldersKeepIt {
-  Ledger ledger;
-  Trouble trouble;
-  Certainty certainty;
+  const Ledger& ledger;
+  const Trouble& trouble;
+  const Certainty& certainty;
   std::map<NodeId, Time> held_since;
   std::set<NodeId> told;  // that the lock, the key or the lease is theirs no more
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     const auto owner = ledger.owner();
-    ledger.observe(event);
-    trouble.observe(event);
-    certainty.observe(event);
     if (event.kind == EventKind::deliver && tells_of_loss(event)) told.insert(event.node);
     if (output_of<Acquired>(event) != nullptr) {
       held_since[event.node] = event.time;
@@ -208,16 +199,13 @@ struct ReleasesAreRepeated {
     Time at{};
   };
 
-  Ledger ledger;
-  Trouble trouble;
-  Certainty certainty;
+  const Ledger& ledger;
+  const Trouble& trouble;
+  const Certainty& certainty;
   std::map<NodeId, Release> open;  // the key is still there
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     auto late = judge(event.time);
-    ledger.observe(event);
-    trouble.observe(event);
-    certainty.observe(event);
     if (is_crash(event)) open.erase(event.node);
     if (output_of<Released>(event) != nullptr) begin(event);
     if (const auto* const removed = output_of<KeyRemoved>(event)) {
@@ -228,7 +216,7 @@ struct ReleasesAreRepeated {
   }
 
   void begin(const Event& event) {
-    const Ownership& own = ledger.latest[event.node];
+    const Ownership& own = value_at(ledger.latest, event.node);
     const auto key = ledger.keys.find(own.granted_at);
     const bool is_there = key != ledger.keys.end() && key->second.removed_at == 0;
     if (is_there) open[event.node] = {own.granted_at, own.lease, event.time};
@@ -253,16 +241,14 @@ struct ReleasesAreRepeated {
 // A client that has neither the lock nor a request for it, and rounds left to do, begins one. It is
 // given a lease's time for what it may still have to do at the store.
 struct RoundsGoOn {
-  Ledger ledger;
-  Trouble trouble;
+  const Ledger& ledger;
+  const Trouble& trouble;
   std::map<NodeId, Task> tasks;
   std::map<NodeId, std::uint32_t> rounds_done;  // in this life
   std::map<NodeId, Time> idle_since;
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     auto late = judge(event.time);
-    ledger.observe(event);
-    trouble.observe(event);
     if (const auto* const task = output_of<Task>(event)) tasks[task->client] = *task;
     if (is_crash(event)) {
       idle_since.erase(event.node);
@@ -302,15 +288,13 @@ struct RoundsGoOn {
 
 // Who has lost the lock says so, at the latest when it could have asked the store twice.
 struct LossIsReported {
-  Ledger ledger;
-  Trouble trouble;
+  const Ledger& ledger;
+  const Trouble& trouble;
   std::set<NodeId> owners;         // by their own reports
   std::map<NodeId, Time> lost_at;  // the lease of its ownership has ended, and it has not said so
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     auto late = judge(event.time);
-    ledger.observe(event);
-    trouble.observe(event);
     if (const auto* const ended = output_of<LeaseEnded>(event)) {
       for (const auto& [client, own] : ledger.latest) {
         if (own.lease == ended->lease && owners.contains(client)) lost_at[client] = event.time;

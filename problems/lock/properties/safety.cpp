@@ -23,14 +23,14 @@ bool is_resource_request(const Event& event) {
 // --- LK-S1 ---
 
 struct OwnershipsAreDisjoint {
-  Ledger ledger;
+  const Ledger& ledger;
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     const auto* const acquired = output_of<Acquired>(event);
     const auto other = acquired == nullptr ? std::nullopt : ledger.owner(event.node);
-    ledger.observe(event);
+    if (!other) return std::nullopt;
     // A report that comes after the end of its own lease is about an ownership that was.
-    if (!other || ledger.latest.at(event.node).is_over) return std::nullopt;
+    if (ledger.ended.contains(ledger.lease_of(event.node, acquired->lease))) return std::nullopt;
     return fmt::format(
         "{} acquired the lock with token {} while {} owned it with token {}: neither had that one "
         "begun its release, nor had its lease ended",
@@ -41,12 +41,11 @@ struct OwnershipsAreDisjoint {
 // --- LK-S3 ---
 
 struct TokensGrow {
-  Ledger ledger;
+  const Ledger& ledger;
   NodeId latest_owner{};
   Revision latest = 0;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
     const auto* const acquired = output_of<Acquired>(event);
     if (acquired == nullptr || ledger.latest.at(event.node).is_over) return std::nullopt;
     const NodeId owner_before = std::exchange(latest_owner, event.node);
@@ -63,20 +62,17 @@ struct TokensGrow {
 // --- LK-S4 ---
 
 struct OnlyOwnersRemove {
-  Ledger ledger;
+  const Ledger& ledger;
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     const auto* const removed = output_of<KeyRemoved>(event);
-    const bool is_removal = removed != nullptr && removed->cause != Cause::expired;
-    const bool was_untold = is_removal && ledger.is_at_work_with(*removed);
-    ledger.observe(event);
-    if (!is_removal) return std::nullopt;
-    if (was_untold) {
+    if (removed == nullptr || removed->cause == Cause::expired) return std::nullopt;
+    if (ledger.is_at_work_with(*removed)) {
       return fmt::format(
           "{} removed its key of revision {} while it owned the lock by it: Released comes first",
           removed->client, removed->create_revision);
     }
-    const NodeId creator = ledger.keys.at(removed->create_revision).client;
+    const NodeId creator = value_at(ledger.keys, removed->create_revision).client;
     if (creator == removed->client) return std::nullopt;
     return fmt::format("{} removed {}, the key of {}", removed->client, removed->key, creator);
   }
@@ -85,10 +81,9 @@ struct OnlyOwnersRemove {
 // --- LK-S5 ---
 
 struct NobodyEntersWithoutKey {
-  Ledger ledger;
+  const Ledger& ledger;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
     if (output_of<Acquired>(event) == nullptr) return std::nullopt;
     const LeaseId lease = ledger.latest.at(event.node).lease;
     const Revision own = ledger.latest_key_of(event.node, lease);
@@ -132,13 +127,11 @@ struct NobodyEntersWithoutKey {
 // --- LK-S6 ---
 
 struct NothingLeavesAfterTheLease {
-  Ledger ledger;
-  Clocks clocks;
+  const Ledger& ledger;
+  const Clocks& clocks;
   std::map<LeaseId, Time> granted_at;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
-    clocks.observe(event);
     if (const auto* const granted = output_of<LeaseGranted>(event)) {
       granted_at[granted->lease] = event.time;
     }
@@ -157,10 +150,9 @@ struct NothingLeavesAfterTheLease {
 // --- LK-S7 ---
 
 struct OneKeyPerSession {
-  Ledger ledger;
+  const Ledger& ledger;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
     const auto* const created = output_of<KeyCreated>(event);
     if (created == nullptr || created->lease == 0) return std::nullopt;
     const auto of_session =

@@ -67,16 +67,15 @@ struct Clocks {
 // just asking for, or had been promised to be told, may have been lost.
 class Trouble {
  public:
+  Trouble(const check::Calm& calm, const Clocks& clocks) : calm_(calm), clocks_(clocks) {}
+
   void observe(const Event& event) {
-    const bool was_apart = !calm_.all_connected();
-    calm_.observe(event);
-    clocks_.observe(event);
+    const bool was_apart = std::exchange(is_apart_, !calm_.all_connected());
     const bool begins_anew = event.kind == EventKind::restart;
     const bool is_lost = event.kind == EventKind::lose;
-    const bool is_apart = was_apart || !calm_.all_connected();
     if (check::is_crash(event) || begins_anew || is_lost) harmed_at_ = event.time;
     if (event.kind != EventKind::fault) return;
-    if (is_apart || clocks_.any_wrong()) harmed_at_ = event.time;
+    if (was_apart || is_apart_ || clocks_.any_wrong()) harmed_at_ = event.time;
     note_delays(event);
   }
 
@@ -107,8 +106,9 @@ class Trouble {
     late_until_ = std::max(late_until_, until);
   }
 
-  check::Calm calm_;
-  Clocks clocks_;
+  const check::Calm& calm_;
+  const Clocks& clocks_;
+  bool is_apart_ = false;
   Duration longest_delay_{};
   Time late_until_ = Time::min();
   Time harmed_at_ = Time::min();

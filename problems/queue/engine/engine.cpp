@@ -79,24 +79,14 @@ class QueueVenue final : public live::Venue {
 
 // QU-S7 has two halves. That a commit is not late it checks at timers and at the end, and a real
 // machine may stall. The other half holds at any speed.
-struct OffsetsAreNotAhead {
-  static constexpr std::string_view id = "QU-S7";
-  std::unique_ptr<check::Judge> whole =
-      problem::properties_named(parts().properties, {id}).at(0).make_judge();
-
-  std::optional<std::string> observe(const Event& event) const {
-    return event.kind == EventKind::timer ? std::nullopt : whole->observe(event);
-  }
-};
+check::Reason offsets_are_not_ahead(const Event& event, check::Judge& whole) {
+  return event.kind == EventKind::timer ? std::nullopt : whole.observe(event);
+}
 
 problem::Parts parts_for_kafka() {
   problem::Parts all = parts();
   all.scenarios = scenarios_for_kafka();
-  for (Property& one : all.properties) {
-    if (one.text.id != OffsetsAreNotAhead::id) continue;
-    one = check::always<OffsetsAreNotAhead>(
-        {one.text.id, "Offsets (not ahead)", one.text.sentence, one.text.source});
-  }
+  check::allow(all.properties, "QU-S7", offsets_are_not_ahead).text.name = "Offsets (not ahead)";
   return all;
 }
 

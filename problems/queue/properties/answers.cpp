@@ -41,14 +41,12 @@ struct Acknowledged {
 };
 
 struct ClientsHearTheTruth {
-  Roles roles{};
-  Acknowledged acknowledged{};
+  const Roles& roles;
+  const Acknowledged& acknowledged;
   std::map<NodeId, Life> lives{};                    // that producers have told of
   std::map<ProducerId, InitProducerReply> latest{};  // of each name the highest epoch
 
   Reason observe(const Event& event) {
-    roles.observe(event);
-    acknowledged.observe(event);
     if (const auto* const asked = sent<InitProducer>(event)) {
       lives[event.node] = asked->life;
     } else if (const auto* const named = sent<InitProducerReply>(event)) {
@@ -92,15 +90,13 @@ struct BuffersHaveAnEnd {
     std::size_t asked = 0;  // times that it was: the network may double a record
     bool is_ready = false;  // it knows who it is, and can send records
   };
-  Roles roles{};
-  Progress progress{};
-  Acknowledged acknowledged{};
+  const Roles& roles;
+  const Progress& progress;
+  const Acknowledged& acknowledged;
   std::map<std::pair<NodeId, Partition>, std::set<Offset>> held{};  // by consumers
   std::map<NodeId, Accepted> producers{};
 
   Reason observe(const Event& event) {
-    roles.observe(event);
-    progress.observe(event);
     if (check::is_crash(event)) {
       producers.erase(event.node);
       std::erase_if(held, [&](const auto& one) { return one.first.first == event.node; });
@@ -109,14 +105,13 @@ struct BuffersHaveAnEnd {
     if (delivered<InitProducerReply>(event) != nullptr) producers[event.node].is_ready = true;
     if (const auto* const answer = sent<Published>(event)) return judge_answer(event, *answer);
     if (const auto* const one = delivered<Publish>(event)) return judge_accepted(event, *one);
-    acknowledged.observe(event);
     const auto* const produce = sent<Produce>(event);
     return produce == nullptr ? std::nullopt : judge_in_flight(event, *produce);
   }
   Reason judge_in_flight(const Event& event, const Produce& produce) {
     const QueueConfig* const config = roles.with(event.node, Role::producer);
     const auto line = Acknowledged::line_of(event.node, produce.partition, produce.origin);
-    const std::size_t open = acknowledged.open[line].size();
+    const std::size_t open = value_at(acknowledged.open, line).size();
     const bool is_fine =
         config == nullptr || produce.origin.producer == 0 || open <= config->in_flight_max;
     if (is_fine) return std::nullopt;
@@ -158,14 +153,12 @@ struct BuffersHaveAnEnd {
 // --- QU-L4 ---
 
 struct ClientsAreAnswered {
-  check::Calm calm{};
-  Disaster disaster{};
+  const check::Calm& calm;
+  const Disaster& disaster;
   std::map<Number, std::pair<NodeId, Time>> open{};
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
-    calm.observe(event);
-    disaster.observe(event);
     if (check::is_crash(event)) {
       std::erase_if(open, [&](const auto& one) { return one.second.first == event.node; });
     }

@@ -15,11 +15,10 @@ namespace {
 // --- QU-S9 ---
 
 struct RowsAreEvents {
-  Logs logs{};
+  const Logs& logs;
   std::map<Number, Time> rows{};
 
   Reason observe(const Event& event) {
-    logs.observe(event);
     if (const auto* const row = output_of<RowWritten>(event)) rows[row->number] = event.time;
     return std::nullopt;
   }

@@ -25,16 +25,14 @@ Asked asked_of(NodeId broker, Partition partition, const Origin& origin) {
 // --- QU-S17 ---
 
 struct BrokersTellTheTruth {
-  ToldStates states{};
-  Disaster disaster{};
-  Logs logs{};
+  const ToldStates& states;
+  const Disaster& disaster;
+  const Logs& logs;
   // What it was asked to store. With `acks` all the record is named: what is stored stays.
   std::map<Asked, std::optional<Number>> questions{};
   std::map<Place, Number> said{};  // that a record is there
 
   Reason observe(const Event& event) {
-    states.observe(event);
-    disaster.observe(event);
     if (const auto* const produce = delivered<Produce>(event)) {
       auto& number = questions[asked_of(event.node, produce->partition, produce->origin)];
       if (produce->acks == Acks::all) number = produce->record.number;
@@ -48,7 +46,7 @@ struct BrokersTellTheTruth {
     Reason reason = read != nullptr && read->status == Status::ok
                         ? judge_leader(event.node, read->partition)
                         : Reason{};
-    logs.observe(event, [&](const Place& place, const LogRecord& record, const Reading*) {
+    logs.each_read(event, [&](const Place& place, const LogRecord& record, const Reading*) {
       const auto told = said.find(place);
       const bool fits = told == said.end() || told->second == record.number;
       if (fits || reason || disaster.has_happened) return;
@@ -85,12 +83,11 @@ struct BrokersTellTheTruth {
 
 struct ReadersAreAnswered {
   using Question = std::tuple<NodeId, NodeId, Partition>;
-  check::Calm calm{};
+  const check::Calm& calm;
   std::map<Question, Time> open{};
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
-    calm.observe(event);
     if (check::is_crash(event)) {
       std::erase_if(open, [&](const auto& one) { return std::get<0>(one.first) == event.node; });
     }
@@ -146,19 +143,15 @@ struct WritersAreToldAtOnce {
     std::string_view why{};  // it can be told
     std::optional<Time> since{};
   };
-  Roles roles{};
-  check::Calm calm{};
-  ToldStates states{};
-  Replicas replicas{};
+  const Roles& roles;
+  const check::Calm& calm;
+  const ToldStates& states;
+  const Replicas& replicas;
   std::set<Asked> come{};  // to this broker, from a producer or from another broker
   std::map<Asked, Owed> waiting{};
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
-    roles.observe(event);
-    calm.observe(event);
-    states.observe(event);
-    replicas.observe(event);
     if (check::is_crash(event)) {
       std::erase_if(waiting, [&](const auto& one) { return std::get<0>(one.first) == event.node; });
     } else if (const auto* const produce = delivered<Produce>(event)) {

@@ -17,6 +17,7 @@ namespace dsys::queue {
 using check::delivered;
 using check::Reason;
 using check::sent;
+using check::value_at;
 
 std::vector<Property> log_properties();
 std::vector<Property> work_properties();
@@ -132,25 +133,28 @@ struct Reading {
 struct Logs {
   std::map<Partition, std::map<Offset, Reading>> all{};
 
-  // Calls `visit(place, record, known reading or null)` for each record of a reply before it counts
-  // as read.
+  // Calls `visit(place, record, known reading or null)` for each record that the event lets be
+  // read.
   template <typename Visit>
-  void observe(const Event& event, Visit&& visit) {
+  void each_read(const Event& event, Visit&& visit) const {
     const auto* const reply = sent<FetchReply>(event);
     if (reply == nullptr || reply->status != Status::ok) return;
-    auto& log = all[reply->partition];
+    const auto& log = value_at(all, reply->partition);
     Offset offset = reply->offset;
     for (const LogRecord& record : reply->records) {
       const auto found = log.find(offset);
       visit(Place{reply->partition, offset}, record, found == log.end() ? nullptr : &found->second);
-      Reading& reading = log.try_emplace(offset, Reading{record, event.time, {}}).first->second;
-      reading.record = record;
-      reading.latest_at = event.time;
       ++offset;
     }
   }
+
   void observe(const Event& event) {
-    observe(event, [](const Place&, const LogRecord&, const Reading*) {});
+    const auto* const reply = sent<FetchReply>(event);
+    if (reply == nullptr || reply->status != Status::ok) return;
+    auto& log = all[reply->partition];
+    each_read(event, [&](const Place& place, const LogRecord& record, const Reading* known) {
+      log[place.second] = {record, known == nullptr ? event.time : known->first_at, event.time};
+    });
   }
 };
 

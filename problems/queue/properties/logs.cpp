@@ -24,21 +24,18 @@ constexpr Duration round_time = 400ms;
 // --- QU-S1 ---
 
 struct NothingAcknowledgedIsLost {
-  check::Calm calm{};
-  Disaster disaster{};
-  Logs logs{};
+  const check::Calm& calm;
+  const Disaster& disaster;
+  const Logs& logs;
   std::map<Number, std::pair<NodeId, Time>> told{};  // who has said that it is stored, and when
   Time judged_at{};
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     Reason reason;
     if (event.time - judged_at >= round_time / 4) {
       judged_at = event.time;
       reason = judge(event.time);
     }
-    calm.observe(event);
-    disaster.observe(event);
-    logs.observe(event);
     const auto* const answer = sent<Published>(event);
     if (answer != nullptr && answer->status == Status::ok) {
       told[answer->number] = {event.node, event.time};
@@ -86,12 +83,11 @@ struct Copies {
     Offset end = 0;
     Offset common = 0;
   };
-  Roles roles{};
+  const Roles& roles;
   std::map<Partition, Copied> all{};
   Before latest{};
 
   void observe(const Event& event) {
-    roles.observe(event);
     if (const auto* const changed = output_of<StateChanged>(event)) {
       const PartitionState& state = changed->state;
       Copied& one = all[state.partition];
@@ -138,18 +134,16 @@ struct Copies {
 };
 
 struct OnlyWhatIsCommittedCounts {
-  Disaster disaster{};
-  Logs logs{};
-  Copies copies{};
+  const Disaster& disaster;
+  const Logs& logs;
+  const Copies& copies;
   std::map<std::pair<NodeId, Partition>, std::uint32_t> wanted{};  // by readers, at most
   std::set<std::pair<NodeId, Partition>> hasty{};  // producers that do not wait for all copies
 
-  Reason observe(const Event& event) {
-    disaster.observe(event);
-    copies.observe(event);
+  Reason observe_before(const Event& event) {
     Reason reason = judge_answer(event);
     if (!reason) reason = judge_end(event);
-    logs.observe(event, [&](const Place& place, const LogRecord& record, const Reading* known) {
+    logs.each_read(event, [&](const Place& place, const LogRecord& record, const Reading* known) {
       if (known == nullptr || known->record == record || reason || disaster.has_happened) return;
       reason =
           fmt::format("{} has record {} at offset {} of partition {}, and {} was read there before",
@@ -165,7 +159,8 @@ struct OnlyWhatIsCommittedCounts {
     const auto* const reply = sent<ProduceReply>(event);
     const bool is_promise = reply != nullptr && reply->status == Status::ok &&
                             !hasty.contains({event.peer, reply->partition});
-    if (!is_promise || reply->offset < copies.all[reply->partition].common) return std::nullopt;
+    if (!is_promise || reply->offset < value_at(copies.all, reply->partition).common)
+      return std::nullopt;
     return fmt::format(
         "{} tells {} that its record at offset {} of partition {} is stored, and not all in sync "
         "have it",
@@ -184,7 +179,7 @@ struct OnlyWhatIsCommittedCounts {
                          reply->records.size(), event.peer, most);
     }
     const Offset end = reply->offset + reply->records.size();
-    if (end <= copies.all[reply->partition].common) return std::nullopt;
+    if (end <= value_at(copies.all, reply->partition).common) return std::nullopt;
     return fmt::format("{} lets {} read record {} of partition {}, and not all in sync have it",
                        event.node, event.peer, end - 1, reply->partition);
   }
@@ -236,16 +231,14 @@ struct Ranks {
 // --- QU-S2 ---
 
 struct EachIsStoredOnce {
-  Disaster disaster{};
-  Publications publications{};
-  Logs logs{};
+  const Disaster& disaster;
+  const Publications& publications;
+  const Logs& logs;
   std::map<Number, std::set<Place>> places{};
 
-  Reason observe(const Event& event) {
-    disaster.observe(event);
-    publications.observe(event);
+  Reason observe_before(const Event& event) {
     Reason reason;
-    logs.observe(event, [&](const Place& place, const LogRecord& record, const Reading* known) {
+    logs.each_read(event, [&](const Place& place, const LogRecord& record, const Reading* known) {
       if (known != nullptr) return;
       std::set<Place>& all = places[record.number];
       all.insert(place);
@@ -262,17 +255,15 @@ struct EachIsStoredOnce {
 // --- QU-S3 ---
 
 struct OrderIsKept {
-  Disaster disaster{};
-  Publications publications{};
-  Logs logs{};
+  const Disaster& disaster;
+  const Publications& publications;
+  const Logs& logs;
   std::map<std::pair<Partition, Session>, Ranks> ranks{};
   std::map<std::string, Partition> homes{};  // of keys
 
-  Reason observe(const Event& event) {
-    disaster.observe(event);
-    publications.observe(event);
+  Reason observe_before(const Event& event) {
     Reason reason;
-    logs.observe(event, [&](const Place& place, const LogRecord& record, const Reading* known) {
+    logs.each_read(event, [&](const Place& place, const LogRecord& record, const Reading* known) {
       if (known == nullptr && !reason && !disaster.has_happened) reason = judge(place, record);
     });
     return reason;
@@ -299,20 +290,19 @@ struct OrderIsKept {
 
 // Whoever is named later is the successor.
 struct OldInstancesAreShutOut {
-  Roles roles{};
-  Publications publications{};
-  Logs logs{};
+  const Roles& roles;
+  const Publications& publications;
+  const Logs& logs;
   std::map<Session, std::uint64_t> instances{};
   std::map<std::pair<Partition, std::string>, Ranks> ranks{};
 
-  Reason observe(const Event& event) {
-    roles.observe(event);
-    publications.observe(event);
+  Reason observe_before(const Event& event) {
     if (delivered<InitProducerReply>(event) != nullptr) {
-      instances.try_emplace({event.node, publications.starts[event.node]}, instances.size());
+      instances.try_emplace({event.node, value_at(publications.starts, event.node)},
+                            instances.size());
     }
     Reason reason;
-    logs.observe(event, [&](const Place& place, const LogRecord& record, const Reading* known) {
+    logs.each_read(event, [&](const Place& place, const LogRecord& record, const Reading* known) {
       const Accepted* const accepted = publications.find(record.number);
       if (known != nullptr || accepted == nullptr || reason) return;
       const auto instance = instances.find(accepted->session);

@@ -25,11 +25,10 @@ struct OnlyTheOwnerWorks {
     AssignmentNumber confirmed = 0;
     std::map<AssignmentNumber, std::map<Partition, Generation>> told{};
   };
-  Roles roles{};
+  const Roles& roles;
   std::map<NodeId, Member> members{};
 
   Reason observe(const Event& event) {
-    roles.observe(event);
     if (roles.with(event.node, Role::consumer) == nullptr) return std::nullopt;
     if (check::is_crash(event)) members.erase(event.node);
     Member& member = members[event.node];
@@ -73,13 +72,11 @@ struct OnlyTheOwnerWorks {
 
 // Whoever owns a partition asks for its next records again and again.
 struct SharesAreEven {
-  Roles roles{};
-  check::Calm calm{};
+  const Roles& roles;
+  const check::Calm& calm;
   std::map<NodeId, std::map<Partition, Time>> read{};
 
   Reason observe(const Event& event) {
-    roles.observe(event);
-    calm.observe(event);
     const auto* const fetch = sent<Fetch>(event);
     const bool counts = fetch != nullptr && roles.with(event.node, Role::consumer) != nullptr;
     if (counts) read[event.node][fetch->partition] = event.time;
@@ -116,8 +113,8 @@ struct LaggardsLeave {
     LeaderEpoch epoch = 0;
     Time at{};
   };
-  Roles roles{};
-  check::Calm calm{};
+  const Roles& roles;
+  const check::Calm& calm;
   std::map<Partition, PartitionState> states{};
   std::map<std::pair<Partition, NodeId>, Time> heard{};   // by the leader; and when it was told
   std::map<std::pair<Partition, NodeId>, Offset> ends{};  // of logs
@@ -126,8 +123,6 @@ struct LaggardsLeave {
   std::map<Partition, Latest> wishes{};
 
   Reason observe(const Event& event) {
-    roles.observe(event);
-    calm.observe(event);
     if (const auto* const changed = output_of<StateChanged>(event)) {
       states[changed->state.partition] = changed->state;
       for (const NodeId member : changed->state.isr) {
@@ -207,11 +202,10 @@ struct CopiesAreComplete {
     std::map<NodeId, LeaderEpoch> begun{};  // the epoch at its start
     std::map<NodeId, std::map<LeaderEpoch, Offset>> asked{};  // from where, as leaders have heard
   };
-  Disaster disaster{};
+  const Disaster& disaster;
   std::map<Partition, Copies> all{};
 
   Reason observe(const Event& event) {
-    disaster.observe(event);
     if (check::is_boot(event)) {
       for (auto& [partition, copies] : all) {
         copies.complete.erase(event.node);
@@ -282,12 +276,11 @@ std::optional<Life> life_in(const Event& event) {
 
 // Others know by this number alone that they speak with one that has forgotten everything.
 struct EachStartIsANewLife {
-  Roles roles{};
+  const Roles& roles;
   std::map<NodeId, std::set<Life>> latest{};  // since the latest start
   std::map<NodeId, std::set<Life>> earlier{};
 
   Reason observe(const Event& event) {
-    roles.observe(event);
     if (check::is_boot(event)) earlier[event.node].merge(std::exchange(latest[event.node], {}));
     const auto life = life_in(event);
     if (!life || !roles.all.contains(event.node)) return std::nullopt;
@@ -302,9 +295,9 @@ struct EachStartIsANewLife {
 
 // Three times its interval: a clock may run half as fast.
 struct EverybodyShowsSigns {
-  Roles roles{};
-  check::Calm calm{};
-  ToldStates states{};
+  const Roles& roles;
+  const check::Calm& calm;
+  const ToldStates& states;
   std::map<NodeId, Time> latest{};
   std::map<std::pair<NodeId, Partition>, Time> asked{};  // a leader by a follower
 
@@ -314,9 +307,6 @@ struct EverybodyShowsSigns {
       reason = judge(event.time);
       if (!reason) reason = judge_followers(event.time);
     }
-    roles.observe(event);
-    calm.observe(event);
-    states.observe(event);
     if (const auto* const fetch = sent<ReplicaFetch>(event)) {
       asked[{event.node, fetch->partition}] = event.time;
     }

@@ -18,15 +18,12 @@ namespace {
 // --- QU-S4 ---
 
 struct NothingIsSkipped {
-  Roles roles{};
-  check::Calm calm{};
-  Logs logs{};
+  const Roles& roles;
+  const check::Calm& calm;
+  const Logs& logs;
   std::set<Number> done{};
 
   Reason observe(const Event& event) {
-    roles.observe(event);
-    calm.observe(event);
-    logs.observe(event);
     if (const auto* const one = output_of<Processed>(event)) done.insert(one->record.number);
     if (const auto* const one = output_of<LaidAside>(event)) done.insert(one->record.number);
     return std::nullopt;
@@ -49,17 +46,13 @@ struct NothingIsSkipped {
 // --- QU-L1 ---
 
 struct SomebodyWorks {
-  Roles roles{};
-  check::Calm calm{};
-  Logs logs{};
-  Progress progress{};
+  const Roles& roles;
+  const check::Calm& calm;
+  const Logs& logs;
+  const Progress& progress;
   std::map<Partition, Offset> committed{};
 
   Reason observe(const Event& event) {
-    roles.observe(event);
-    calm.observe(event);
-    progress.observe(event);
-    logs.observe(event);
     if (const auto* const one = output_of<OffsetCommitted>(event)) {
       committed[one->partition] = one->offset;
     }
@@ -105,19 +98,17 @@ struct EffectsHappenOnce {
 // --- QU-S7 ---
 
 struct OffsetsSayWhatIsDone {
-  Roles roles{};
-  check::Calm calm{};
-  Progress progress{};
+  const Roles& roles;
+  const check::Calm& calm;
+  const Progress& progress;
   std::map<Partition, Offset> committed{};
   std::map<Partition, Time> behind_since{};  // what is committed, behind what is finished
   std::map<std::pair<NodeId, Partition>, Offset> told{};  // where a consumer is to go on
 
   Reason observe(const Event& event) {
-    roles.observe(event);
-    calm.observe(event);
-    progress.observe(event);
     for (const auto& [partition, end] : progress.ends) {
-      const bool has_more = end > committed[partition] && end > progress.begins[partition];
+      const bool has_more =
+          end > committed[partition] && end > value_at(progress.begins, partition);
       if (has_more) behind_since.try_emplace(partition, event.time);
     }
     if (const auto* const reply = delivered<HeartbeatReply>(event)) {
@@ -167,18 +158,15 @@ struct OffsetsSayWhatIsDone {
 // --- QU-S10 ---
 
 struct KeysKeepTheirOrder {
-  Logs logs{};
-  Progress progress{};
+  const Logs& logs;
+  const Progress& progress;
 
-  Reason observe(const Event& event) {
-    logs.observe(event);
-    Reason reason;
-    if (const auto* const one = output_of<Processed>(event)) reason = judge(*one);
-    progress.observe(event);
-    return reason;
+  Reason observe_before(const Event& event) {
+    const auto* const one = output_of<Processed>(event);
+    return one == nullptr ? std::nullopt : judge(*one);
   }
   Reason judge(const Processed& one) {
-    const auto& log = logs.all[one.partition];
+    const auto& log = value_at(logs.all, one.partition);
     const auto own = log.find(one.offset);
     if (own == log.end() || own->second.record != one.record) {
       return fmt::format("{} processes record {} as offset {} of partition {}, where it is not",
@@ -205,13 +193,12 @@ struct PoisonIsParked {
     std::uint32_t own = 0;       // of this one
     Generation generation = 0;
   };
-  Roles roles{};
+  const Roles& roles;
   std::map<Place, Attempts> attempts{};
   std::map<Place, Time> failed_at{};
   bool is_fine = true;  // nothing was lost, doubled or late
 
   Reason observe(const Event& event) {
-    roles.observe(event);
     if (event.kind == EventKind::fault) is_fine = false;
     const QueueConfig* const config = roles.with(event.node, Role::consumer);
     if (config == nullptr) return std::nullopt;

@@ -17,11 +17,10 @@ namespace {
 // --- RF-S11 ---
 
 struct ElectedByAMajority {
-  Electorate electorate;
+  const Electorate& electorate;
   std::map<std::pair<NodeId, Term>, std::set<NodeId>> voters_for;  // that the candidate has heard
 
   Reason observe(const Event& event) {
-    electorate.observe(event);
     if (event.kind == EventKind::deliver) {
       const auto* const reply = message_of<RequestVoteReply>(event);
       const bool is_grant = reply != nullptr && reply->granted;

@@ -49,7 +49,7 @@ struct LeaderIsNotDeposed {
     Term term = 0;  // no leader of an earlier one comes of it
     std::string what;
   };
-  Electorate electorate;
+  const Electorate& electorate;
   std::optional<NodeId> leader;
   Term term = 0;
   Contact hear_it;
@@ -61,7 +61,6 @@ struct LeaderIsNotDeposed {
   std::optional<Disruption> resignation;
 
   Reason observe(const Event& event) {
-    electorate.observe(event);
     if (is_crash(event)) lose(event.node);
     if (event.kind == EventKind::deliver) look_at_delivered(event);
     if (event.kind == EventKind::send) look_at_sent(event);
@@ -118,7 +117,13 @@ struct LeaderIsNotDeposed {
 
   Reason judge(NodeId node, Term new_term) {
     const auto disruption = challenge ? std::exchange(challenge, std::nullopt) : resignation;
-    *this = {.electorate = std::move(electorate), .leader = node, .term = new_term};
+    leader = node;
+    term = new_term;
+    hear_it = heard_by_it = {};
+    last_append = {};
+    may_go = false;
+    told_to_stand.clear();
+    resignation.reset();
     if (!disruption || disruption->term > new_term) return std::nullopt;
     return fmt::format("{} became leader of term {}: {}", node, new_term, disruption->what);
   }
@@ -133,13 +138,11 @@ struct DeafLeadersStepDown {
     Time answered_at{};  // when a majority had answered it since the time before
     std::set<NodeId> answered_by;
   };
-  Calm calm;
-  Electorate electorate;
+  const Calm& calm;
+  const Electorate& electorate;
   std::map<NodeId, Leadership> leadership_of;
 
   Reason observe(const Event& event) {
-    calm.observe(event);
-    electorate.observe(event);
     if (is_crash(event)) leadership_of.erase(event.node);
     if (const auto* const elected = output_of<BecameLeader>(event)) {
       leadership_of[event.node] = {elected->term, event.time, {}};
@@ -173,12 +176,12 @@ struct DeafLeadersStepDown {
 // In a calm network the first election may end in a race; but leaders do not come and go.
 struct LeadersStay {
   static constexpr unsigned elections_max = 3;
-  Calm calm;
+  const Calm& calm;
+  Time disturbed_at{};
   unsigned elections = 0;  // since the last disturbance
 
   Reason observe(const Event& event) {
-    const Time calm_before = calm.since();
-    calm.observe(event);
+    const Time calm_before = std::exchange(disturbed_at, calm.since());
     const auto* const timeout_now = message_of<TimeoutNow>(event);
     if (calm.since() != calm_before || timeout_now != nullptr) elections = 0;
     if (output_of<BecameLeader>(event) == nullptr) return std::nullopt;

@@ -40,12 +40,11 @@ bool is_alone(const Calm& calm) {
 
 // A leader is seen at work when a majority accepts its entries or heartbeats.
 struct SomebodyLeads {
-  Calm calm;
+  const Calm& calm;
   Time last_seen{};
   std::map<Term, std::set<NodeId>> accepted_in;
 
   Reason observe(const Event& event) {
-    calm.observe(event);
     if (event.kind == EventKind::fault) accepted_in.clear();
     const auto* const reply = message_of<AppendEntriesReply>(event);
     if (reply != nullptr && event.kind == EventKind::deliver && reply->success) {
@@ -86,11 +85,10 @@ struct CommandsAreAnswered {
     Time at{};
     std::uint64_t serial = 0;
   };
-  Calm calm;
+  const Calm& calm;
   std::map<NodeId, Asked> outstanding;
 
   Reason observe(const Event& event) {
-    calm.observe(event);
     if (const auto* const invoked = output_of<Invoked>(event)) {
       outstanding[event.node] = {event.time, invoked->command.serial};
     }
@@ -120,11 +118,10 @@ struct CommandsAreAnswered {
 // --- RF-L3 ---
 
 struct FollowersCatchUp {
-  Calm calm;
+  const Calm& calm;
   std::map<NodeId, std::vector<Time>> applied_at;  // of index 1, 2, ... in this life
 
   Reason observe(const Event& event) {
-    calm.observe(event);
     // Whoever crashes no longer knows what is committed; without a no-op nobody may for a while.
     if (is_crash(event)) applied_at[event.node].clear();
     if (output_of<Applied>(event) != nullptr) applied_at[event.node].push_back(event.time);

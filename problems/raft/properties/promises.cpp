@@ -27,7 +27,8 @@ std::optional<Index> committed_by(const Event& event) {
   return is_sent ? std::optional(append->leader_commit) : std::nullopt;
 }
 
-// What one server was told while it leads a term, and what it may call committed.
+// What one server was told while it leads a term, and what it may call committed. Each judge keeps
+// its own, since it adds what it has found to be rightly committed.
 struct Counting {
   Index known_committed = 0;  // told by leaders that had verified its log, or counted before
   bool leads = false;
@@ -96,29 +97,18 @@ struct Counting {
   }
 };
 
-struct Leaders {
-  Electorate electorate;
-  std::map<NodeId, Counting> counting_of;
-
-  // What the server of this event commits anew.
-  std::optional<Index> observe(const Event& event) {
-    electorate.observe(event);
-    Counting& counting = counting_of[event.node];
-    counting.observe(event);
-    return counting.newly_committed(event);
-  }
-};
-
 // --- RF-S13 ---
 
 struct LeadersCountCopies {
-  Leaders leaders;
+  const Electorate& electorate;
+  std::map<NodeId, Counting> counting_of;
 
   Reason observe(const Event& event) {
-    const auto committed = leaders.observe(event);
+    Counting& counting = counting_of[event.node];
+    counting.observe(event);
+    const auto committed = counting.newly_committed(event);
     if (!committed) return std::nullopt;
-    Counting& counting = leaders.counting_of.at(event.node);
-    const Index allowed = counting.may_count(leaders.electorate.quorum());
+    const Index allowed = counting.may_count(electorate.quorum());
     if (*committed > allowed) return complaint(event.node, counting.term, *committed, allowed);
     counting.known_committed = *committed;
     return std::nullopt;
@@ -134,13 +124,15 @@ struct LeadersCountCopies {
 // --- RF-S20 ---
 
 struct LeadersCommitTheirOwn {
-  Leaders leaders;
+  const Electorate& electorate;
+  std::map<NodeId, Counting> counting_of;
 
   Reason observe(const Event& event) {
-    const auto committed = leaders.observe(event);
+    Counting& counting = counting_of[event.node];
+    counting.observe(event);
+    const auto committed = counting.newly_committed(event);
     if (!committed) return std::nullopt;
-    Counting& counting = leaders.counting_of.at(event.node);
-    const std::size_t quorum = leaders.electorate.quorum();
+    const std::size_t quorum = electorate.quorum();
     const bool is_confirmed = *committed <= counting.may_count(quorum);
     const bool is_fine = *committed <= counting.may_commit(quorum);
     if (is_confirmed && !is_fine) return complaint(event.node, counting.term, *committed);
@@ -193,11 +185,10 @@ struct DiskComesFirst {
     Counting counting;
     Requests asked;
   };
-  Electorate electorate;
+  const Electorate& electorate;
   std::map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
-    electorate.observe(event);
     Memory& memory = memory_of[event.node];
     memory.counting.observe(event);
     if (event.record != nullptr) memory.disk.pending.emplace_back(SharedValue(event.record));
@@ -293,16 +284,14 @@ struct ReadsAreConfirmed {
     std::optional<Term> led;         // the latest term in which it leads
     Term applied_term = 0;           // of the latest entry that it applied
   };
-  Electorate electorate;
-  AppliedFor applied_for;
+  const Electorate& electorate;
+  const AppliedFor& applied_for;
   std::map<NodeId, Memory> memory_of;
   std::map<AnswerName, std::int64_t> left_at;  // the first such answer
   std::int64_t moments = 0;
 
   Reason observe(const Event& event) {
     ++moments;
-    electorate.observe(event);
-    applied_for.observe(event);
     Memory& memory = memory_of[event.node];
     if (is_crash(event)) memory = {};
     if (const auto* const applied = output_of<Applied>(event)) memory.applied_term = applied->term;
@@ -360,11 +349,10 @@ struct ReadsAreConfirmed {
 };
 
 struct AnswersWereApplied {
-  AppliedFor applied_for;
+  const AppliedFor& applied_for;
   std::map<std::pair<NodeId, NodeId>, std::set<std::uint64_t>> reads;  // server and client
 
   Reason observe(const Event& event) {
-    applied_for.observe(event);
     const auto* const request = message_of<ClientRequest>(event);
     const bool is_read = event.kind == EventKind::deliver && request != nullptr &&
                          request->command.operation == Operation::get;

@@ -112,11 +112,10 @@ struct LeadersAreComplete {
     Entry entry;
     Term by_term = 0;  // it was committed in this term or before
   };
+  const TermsSeen& terms;
   std::map<Index, Committed> committed;
-  TermsSeen terms;
 
   Reason observe(const Event& event) {
-    terms.observe(event);
     if (const auto* const applied = output_of<Applied>(event)) {
       committed.try_emplace(applied->index,
                             Committed{{applied->term, applied->command}, terms.of(event.node)});

@@ -60,17 +60,17 @@ Reason judge_following(const Sight& sight, const Event& event) {
 }
 
 struct NoChangeIsMissed {
-  ByThe<Sight, judge_following> callers;
+  Books<Sight> callers;   // not the clerk's: this judge writes into them
   RegistryBook registry;  // theirs, which is not under test
 
   Reason observe(const Event& event) {
-    if (node_letter(event.node) != 'r') return callers.observe(event);
+    if (node_letter(event.node) != 'r') return judge_caller(event);
     registry.open(event);
     const auto* const watch = delivered<Watch>(event);
     if (watch == nullptr) registry.hear(event);
-    const auto caller = callers.books.all.find(event.peer);
+    const auto caller = callers.all.find(event.peer);
     const bool is_from_now = watch != nullptr && watch->revision == 0;
-    if (!is_from_now || caller == callers.books.all.end()) return std::nullopt;
+    if (!is_from_now || caller == callers.all.end()) return std::nullopt;
     Sight& sight = caller->second;
     registry.config = sight.config;
     const Reason missed =
@@ -79,13 +79,21 @@ struct NoChangeIsMissed {
     return fmt::format("{} watches \"from now on\", and will never hear that the list now {}",
                        event.peer, *missed);
   }
+
+  Reason judge_caller(const Event& event) {
+    Sight* const sight = callers.open(event);
+    if (sight == nullptr) return std::nullopt;
+    Reason reason = judge_following(*sight, event);
+    sight->enter(event);
+    return reason;
+  }
 };
 
 // --- SV-S4 ---
 
 // One that is registered and fails is tried now and then, and that is all.
 Reason judge_hanging(const CallerBook& book, const Event& event) {
-  if (sent<Call>(event) == nullptr || !book.pace.is_punctual()) return std::nullopt;
+  if (!book.pace.is_punctual()) return std::nullopt;
   const Health health = book.health_of(event.peer);
   const bool is_hopeless = health.failures_least >= book.config.open_after &&
                            event.time - health.opened_at > book.config.lease;
@@ -96,23 +104,21 @@ Reason judge_hanging(const CallerBook& book, const Event& event) {
 }
 
 struct TheDeadAreNotCalled {
-  ByThe<CallerBook, judge_hanging> callers;
-  check::Calm calm;
+  const check::Calm& calm;
+  const Books<CallerBook>& callers;
   std::map<NodeId, Time> renewed_at;  // by address
   Time news_lost_at{};
 
-  Reason observe(const Event& event) {
-    calm.observe(event);
+  Reason observe_before(const Event& event) {
     if (const auto* const one = delivered<Registration>(event))
       renewed_at[one->instance.address] = event.time;
     const bool is_news = node_letter(event.node) == 'r' || node_letter(event.peer) == 'r';
     if (event.kind == EventKind::lose && is_news) news_lost_at = event.time;
-    if (Reason reason = callers.observe(event)) return reason;
-    if (sent<Call>(event) == nullptr || !calm.links_are_whole()) return std::nullopt;
-    const auto caller = callers.books.all.find(event.node);
-    if (caller == callers.books.all.end() || !caller->second.pace.clock_is_true)
-      return std::nullopt;
-    const ServiceConfig& config = caller->second.config;
+    const CallerBook* const book = callers.current;
+    if (book == nullptr || sent<Call>(event) == nullptr) return std::nullopt;
+    if (Reason reason = judge_hanging(*book, event)) return reason;
+    if (!calm.links_are_whole() || !book->pace.clock_is_true) return std::nullopt;
+    const ServiceConfig& config = book->config;
     const Time since = std::max({renewed_at[event.peer], calm.since(), news_lost_at});
     // Two leases: the registry's clock may be slow.
     if (event.time - since <= 2 * config.lease + config.grace + 2 * config.watch_interval)

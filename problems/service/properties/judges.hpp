@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace dsys::service {
@@ -57,6 +58,12 @@ struct Pace {
 template <typename Book>
 struct Books {
   std::map<NodeId, Book> all;
+  Book* current = nullptr;  // open for the event that is being judged
+
+  void observe_before(const Event& event) { current = open(event); }
+  void observe(const Event& event) {
+    if (current != nullptr) std::exchange(current, nullptr)->enter(event);
+  }
 
   // The book that this event belongs into; null if there is none.
   Book* open(const Event& event) {
@@ -80,14 +87,10 @@ struct Books {
 // A property that needs nothing but the book.
 template <typename Book, Reason (*judge)(const Book&, const Event&)>
 struct ByThe {
-  Books<Book> books;
+  const Books<Book>& books;
 
-  Reason observe(const Event& event) {
-    Book* const book = books.open(event);
-    if (book == nullptr) return std::nullopt;
-    Reason reason = judge(*book, event);
-    book->enter(event);
-    return reason;
+  Reason observe_before(const Event& event) {
+    return books.current == nullptr ? std::nullopt : judge(*books.current, event);
   }
 };
 

@@ -52,16 +52,14 @@ struct RetriesAreSpread {
     Duration limit{};
     Duration length{};
   };
-  Books<CallerBook> books;
+  const Books<CallerBook>& books;
   std::vector<Pause> pauses;
 
-  Reason observe(const Event& event) {
-    CallerBook* const book = books.open(event);
+  Reason observe_before(const Event& event) {
+    const CallerBook* const book = books.current;
     if (book == nullptr) return std::nullopt;
     const Request* const request = book->pace.is_punctual() ? retried(*book, event) : nullptr;
-    Reason reason = request == nullptr ? std::nullopt : note(*book, event, *request);
-    book->enter(event);
-    return reason;
+    return request == nullptr ? std::nullopt : note(*book, event, *request);
   }
   Reason note(const CallerBook& book, const Event& event, const Request& request) {
     const Attempt& last = *book.last_of(request);
@@ -143,17 +141,19 @@ Reason judge_counting(const CallerBook& book, const Event& event) {
 }
 
 struct EveryAttemptIsCounted {
-  ByThe<CallerBook, judge_counting> callers;
+  const Books<CallerBook>& callers;
   std::set<std::string> series;  // of n1, which stands for all
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     constexpr std::size_t series_most = 10;
     const auto* const counted = output_of<Attempted>(event);
-    if (counted == nullptr || node_number(event.node) != 1) return callers.observe(event);
-    series.insert(counted->series);
-    if (series.size() <= series_most) return callers.observe(event);
-    return fmt::format("{} has made {} time series already, such as \"{}\"", event.node,
-                       series.size(), counted->series);
+    const bool is_sample = counted != nullptr && node_number(event.node) == 1;
+    if (is_sample) series.insert(counted->series);
+    if (is_sample && series.size() > series_most) {
+      return fmt::format("{} has made {} time series already, such as \"{}\"", event.node,
+                         series.size(), counted->series);
+    }
+    return callers.current == nullptr ? std::nullopt : judge_counting(*callers.current, event);
   }
 };
 

@@ -19,7 +19,7 @@ const CallReply* heard_by_user(const Event& event) {
 
 // Judges the requests that come from two seconds after the last trouble on.
 struct ItRecovers {
-  check::Calm calm;
+  const check::Calm& calm;
   std::set<NodeId> ill;
   Time well_since{};
   RequestNumber first = 0;  // of those that count
@@ -29,7 +29,6 @@ struct ItRecovers {
   Time due{};  // of the last of them
 
   Reason observe(const Event& event) {
-    calm.observe(event);
     if (event.kind == EventKind::timer) note_health(event);
     if (event.time - std::max(well_since, calm.since()) < 2s) {
       asked = served = attempts = 0;

@@ -18,17 +18,16 @@ namespace dsys::transactions {
 namespace {
 
 const VoteReply* yes_sent(const Event& event) {
-  const auto* const vote = event.kind == EventKind::send ? message_of<VoteReply>(event) : nullptr;
+  const auto* const vote = check::sent<VoteReply>(event);
   return vote != nullptr && vote->vote == Vote::yes ? vote : nullptr;
 }
 
 // --- TX-S8 ---
 
 struct PromisesKeepTheirLocks {
-  Promises promises;
+  const Promises& promises;
 
   Reason observe(const Event& event) {
-    promises.observe(event);
     const VoteReply* const vote = yes_sent(event);
     if (vote == nullptr) return std::nullopt;
     const Piece piece{vote->transaction, event.node};
@@ -48,10 +47,9 @@ struct PromisesKeepTheirLocks {
 // --- TX-S9 ---
 
 struct BalancesAddUp {
-  Books books;
+  const Books& books;
 
   Reason observe(const Event& event) {
-    books.observe(event);
     const VoteReply* const vote = yes_sent(event);
     if (vote == nullptr) return std::nullopt;
     const Piece piece{vote->transaction, event.node};
@@ -87,8 +85,7 @@ struct PreparesAreWhatWasAsked {
     if (request != nullptr && event.kind == EventKind::deliver) {
       asked.try_emplace(request->transaction, request->changes);
     }
-    const auto* const prepare =
-        event.kind == EventKind::send ? message_of<Prepare>(event) : nullptr;
+    const auto* const prepare = check::sent<Prepare>(event);
     if (prepare == nullptr) return std::nullopt;
     std::vector<Change> own;
     std::set<NodeId> participants;
@@ -117,6 +114,7 @@ struct PreparesAreWhatWasAsked {
 // --- TX-S12 ---
 
 struct ClientsAreToldTheVerdict {
+  const Endings& endings;
   std::map<TransactionId, Verdict> decided;
   std::map<TransactionId, Verdict> told;
   std::map<Piece, std::vector<Balance>> balances;  // as the votes told them
@@ -127,10 +125,8 @@ struct ClientsAreToldTheVerdict {
   std::map<TransactionId, std::optional<NodeId>> asked;  // whom for it; none once that one crashed
   std::set<TransactionId> begun;
   std::map<TransactionId, std::set<NodeId>> participants;
-  Endings endings;
 
   Reason observe(const Event& event) {
-    endings.observe(event);
     if (const auto* const one = output_of<Finished>(event)) return judge_ends(one->transaction);
     if (event.kind == EventKind::deliver) hear_of_steps(event);
     if (is_crash(event)) {
@@ -240,8 +236,7 @@ struct NumbersAreNew {
   std::map<TransactionId, std::pair<NodeId, Call>> given;
 
   Reason observe(const Event& event) {
-    const auto* const begun =
-        event.kind == EventKind::send ? message_of<BeginReply>(event) : nullptr;
+    const auto* const begun = check::sent<BeginReply>(event);
     if (begun == nullptr) return std::nullopt;
     const std::pair asked{event.peer, begun->call};
     const auto [known, is_new] = given.try_emplace(begun->transaction, asked);

@@ -16,10 +16,9 @@ namespace {
 // --- TX-S1 ---
 
 struct AllEndAlike {
-  Endings endings;
+  const Endings& endings;
 
   Reason observe(const Event& event) {
-    endings.observe(event);
     const auto* const finished = output_of<Finished>(event);
     if (finished == nullptr) return std::nullopt;
     for (const auto& [piece, verdict] : endings.verdicts) {
@@ -36,20 +35,19 @@ struct AllEndAlike {
 // --- TX-S2 ---
 
 struct NothingIsReversed {
-  Endings endings;
+  const Endings& endings;
   std::map<TransactionId, Verdict> decided;  // by the coordinator
   std::set<Piece> told;                      // to commit ...
   std::set<Piece> acknowledged;              // ... and has said that it has
   std::set<Piece> aborted;                   // a crash forgets it, unless others rely on it
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     if (is_crash(event)) {
       std::erase_if(aborted, [&](const Piece& piece) {
         return piece.second == event.node && !endings.relied_on.contains(piece);
       });
     }
     if (auto reason = judge_end(event)) return reason;
-    endings.observe(event);
     if (event.kind == EventKind::send) return judge_message(event);
     const auto* const decision = message_of<Decision>(event);
     const bool is_told_to_abort = decision != nullptr && event.kind == EventKind::deliver &&
@@ -113,7 +111,7 @@ struct EverybodyHasAVeto {
   Reason observe(const Event& event) {
     if (event.kind == EventKind::deliver) hear(event);
     const auto* const decided = output_of<Decided>(event);
-    const auto* const told = event.kind == EventKind::send ? message_of<Decision>(event) : nullptr;
+    const auto* const told = check::sent<Decision>(event);
     if (decided != nullptr && decided->verdict == Verdict::commit) {
       return judge(event.node, decided->transaction);
     }
@@ -151,8 +149,8 @@ struct NobodyAbortsForNothing {
     bool has_no = false;
     std::set<NodeId> missing{};
   };
-  Books books;
-  check::Calm calm;
+  const Books& books;
+  const check::Calm& calm;
   std::set<Piece> waits;  // asked, and neither voted nor finished
   // Promises that are kept, of which a crash may have taken the end: the accounts are locked again.
   std::set<Piece> kept;
@@ -161,8 +159,7 @@ struct NobodyAbortsForNothing {
   std::map<TransactionId, Asking> asking;
   bool are_clocks_right = true;
 
-  Reason observe(const Event& event) {
-    calm.observe(event);
+  Reason observe_before(const Event& event) {
     const bool is_clock = event.kind == EventKind::fault && event.text.starts_with("the clock of");
     are_clocks_right = are_clocks_right && !is_clock;
     if (event.kind == EventKind::deliver) hear(event);
@@ -177,7 +174,6 @@ struct NobodyAbortsForNothing {
       opened_again.erase(piece);
       if (books.promises.open.contains(piece)) kept.insert(piece);
     }
-    books.observe(event);
     return reason;
   }
 
@@ -202,7 +198,7 @@ struct NobodyAbortsForNothing {
   }
 
   Reason judge(const Event& event) {
-    const auto* const vote = event.kind == EventKind::send ? message_of<VoteReply>(event) : nullptr;
+    const auto* const vote = check::sent<VoteReply>(event);
     if (vote != nullptr) {
       const Piece piece{vote->transaction, event.node};
       waits.erase(piece);
@@ -238,13 +234,12 @@ struct NobodyAbortsForNothing {
 // --- TX-S6 ---
 
 struct NobodyDecidesAlone {
-  Promises promises;
+  const Promises& promises;
   std::map<Piece, std::set<Verdict>> heard;
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     const auto* const finished = output_of<Finished>(event);
     Reason reason = finished == nullptr ? std::nullopt : judge(event.node, *finished);
-    promises.observe(event);
     const auto verdict = verdict_in(event);
     if (verdict && event.kind == EventKind::deliver) {
       heard[{verdict->first, event.node}].insert(verdict->second);

@@ -15,13 +15,12 @@ namespace {
 // --- TX-S5 ---
 
 struct PromisesAreOnTheDisk {
-  Disks disks;
-  Promises promises;
+  const Disks& disks;
+  const Promises& promises;
 
   Reason observe(const Event& event) {
-    const Disks::Disk& disk = disks.observe(event);
-    promises.observe(event);
-    const auto* const vote = event.kind == EventKind::send ? message_of<VoteReply>(event) : nullptr;
+    const Disks::Disk& disk = disks.all.at(event.node);
+    const auto* const vote = check::sent<VoteReply>(event);
     if (vote == nullptr || vote->vote == Vote::no) return std::nullopt;
     const auto found = disk.prepared.find(vote->transaction);
     if (found == disk.prepared.end()) {
@@ -37,11 +36,11 @@ struct PromisesAreOnTheDisk {
 // --- TX-S7 ---
 
 struct CommitsAreOnTheDisk {
-  Disks disks;
+  const Disks& disks;
   std::set<TransactionId> stepwise;
 
   Reason observe(const Event& event) {
-    const Disks::Disk& disk = disks.observe(event);
+    const Disks::Disk& disk = disks.all.at(event.node);
     if (event.kind != EventKind::send) return std::nullopt;
     if (const auto* const step = message_of<StepRequest>(event)) stepwise.insert(step->transaction);
     const auto* const decision = message_of<Decision>(event);
@@ -68,12 +67,11 @@ struct CommitsAreOnTheDisk {
 
 // An abort that the coordinator has told is none that anybody must remember.
 struct EndsAreOnTheDisk {
-  Disks disks;
-  Endings endings;
+  const Disks& disks;
+  const Endings& endings;
 
   Reason observe(const Event& event) {
-    const Disks::Disk& disk = disks.observe(event);
-    endings.observe(event);
+    const Disks::Disk& disk = disks.all.at(event.node);
     if (event.kind != EventKind::send) return std::nullopt;
     if (const auto* const told = message_of<Acknowledgement>(event)) {
       if (disk.has_end(told->transaction, Verdict::commit)) return std::nullopt;

@@ -18,6 +18,7 @@ namespace dsys::transactions {
 
 using check::is_crash;
 using check::Reason;
+using check::value_at;
 
 std::vector<Property> decision_properties();
 std::vector<Property> disk_properties();
@@ -127,14 +128,13 @@ struct Disks {
       pending.clear();
     }
   };
-  std::map<NodeId, Disk> disks;
+  std::map<NodeId, Disk> all;
 
-  Disk& observe(const Event& event) {
-    Disk& disk = disks[event.node];
+  void observe(const Event& event) {
+    Disk& disk = all[event.node];
     if (event.record != nullptr) disk.pending.emplace_back(SharedValue(event.record));
     if (event.kind == EventKind::sync) disk.sync();
     if (event.kind == EventKind::power_loss) disk.pending.clear();
-    return disk;
   }
 };
 
@@ -156,11 +156,10 @@ inline bool collide(const std::vector<Change>& left, const std::vector<Change>& 
 
 // What each account has after all that its participant has committed.
 struct Books {
-  Promises promises;
+  const Promises& promises;
   std::set<Piece> committed;
 
   void observe(const Event& event) {
-    promises.observe(event);
     const auto* const finished = output_of<Finished>(event);
     const bool is_commit = finished != nullptr && finished->verdict == Verdict::commit;
     if (is_commit) committed.insert({finished->transaction, event.node});

@@ -20,11 +20,10 @@ constexpr Duration helped_within = 500ms;  // two inquiries, and time for the an
 
 // Who has voted yes and has not finished, and since when.
 struct Doubts {
-  Promises promises;
+  const Promises& promises;
   std::map<Piece, Time> since;
 
   void observe(const Event& event) {
-    promises.observe(event);
     for (const Piece& piece : promises.open) since.try_emplace(piece, event.time);
     if (const auto* const finished = output_of<Finished>(event)) {
       since.erase({finished->transaction, event.node});
@@ -35,14 +34,12 @@ struct Doubts {
 // --- TX-L1 ---
 
 struct EveryTransactionEnds {
-  check::Calm calm;
-  Doubts doubts;
+  const check::Calm& calm;
+  const Doubts& doubts;
   std::map<NodeId, std::pair<Call, Time>> requests;  // of clients
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     Reason reason = judge(event.time);
-    calm.observe(event);
-    doubts.observe(event);
     if (const auto* const one = output_of<Requested>(event)) {
       requests[event.node] = {one->call, event.time};
     }
@@ -84,8 +81,7 @@ struct WhatIsOverIsForgotten {
     }
     if (event.kind == EventKind::deliver) hear(event);
     if (auto reason = judge_answers(event)) return reason;
-    const auto* const decision =
-        event.kind == EventKind::send ? message_of<Decision>(event) : nullptr;
+    const auto* const decision = check::sent<Decision>(event);
     if (decision == nullptr) return std::nullopt;
     const bool is_needless = acknowledged.contains({decision->transaction, event.peer});
     if (!is_needless) return std::nullopt;
@@ -98,8 +94,7 @@ struct WhatIsOverIsForgotten {
       const auto* const answer = message_of<Acknowledgement>(event);
       if (answer != nullptr) unanswered.erase({answer->transaction, event.node});
     }
-    const auto* const told =
-        event.kind == EventKind::deliver ? message_of<Decision>(event) : nullptr;
+    const auto* const told = check::delivered<Decision>(event);
     if (told == nullptr || told->verdict == Verdict::abort) return std::nullopt;
     if (++unanswered[{told->transaction, event.node}] <= patience) return std::nullopt;
     return fmt::format("{} was told {} times to commit transaction {}, and has not acknowledged it",
@@ -119,14 +114,12 @@ struct WhatIsOverIsForgotten {
 // --- TX-L3 ---
 
 struct WhoKnowsHelps {
-  check::Calm calm;
-  Doubts doubts;
+  const check::Calm& calm;
+  const Doubts& doubts;
   std::map<Piece, Time> known;
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     Reason reason = judge(event.time);
-    calm.observe(event);
-    doubts.observe(event);
     if (is_crash(event)) {  // it may have forgotten an abort
       std::erase_if(known, [&](const auto& one) { return one.first.second == event.node; });
     }
@@ -157,10 +150,9 @@ struct WhoKnowsHelps {
 // --- Sometimes ---
 
 struct DoubtIsEndedByAPeer {
-  Promises promises;
+  const Promises& promises;
 
   Reason observe(const Event& event) {
-    promises.observe(event);
     const auto* const reply = message_of<StandingReply>(event);
     const bool is_told = reply != nullptr && event.kind == EventKind::deliver &&
                          verdict_in(event) &&
@@ -173,8 +165,7 @@ struct DoubtIsEndedByAPeer {
 
 struct SomebodyIsInDoubt {
   static Reason observe(const Event& event) {
-    const auto* const inquiry =
-        event.kind == EventKind::send ? message_of<Inquiry>(event) : nullptr;
+    const auto* const inquiry = check::sent<Inquiry>(event);
     if (inquiry == nullptr) return std::nullopt;
     return fmt::format("{} asks about transaction {}", event.node, inquiry->transaction);
   }

@@ -34,12 +34,11 @@ struct AllOrNothingInTheEnd {
     std::optional<Verdict> told;
     Time since{};
   };
-  check::Calm calm;
+  const check::Calm& calm;
   std::map<TransactionId, Row> rows;
 
-  Reason observe(const Event& event) {
+  Reason observe_before(const Event& event) {
     Reason reason = judge(event.time);
-    calm.observe(event);
     const auto* const request = message_of<TransferRequest>(event);
     if (request != nullptr && event.kind == EventKind::deliver) {
       rows[request->transaction].steps = request->changes.size();
@@ -49,8 +48,7 @@ struct AllOrNothingInTheEnd {
       rows[changed->transaction].made.insert(changed->step);
       rows[changed->transaction].undone.erase(changed->step);
     }
-    const auto* const reply =
-        event.kind == EventKind::send ? message_of<StepReply>(event) : nullptr;
+    const auto* const reply = check::sent<StepReply>(event);
     if (reply != nullptr && reply->result == Result::done) {
       Row& row = rows[reply->transaction];
       row.since = event.time;
@@ -135,8 +133,7 @@ struct StepsAreUndoneInReverse {
   std::set<std::pair<TransactionId, std::uint32_t>> called_off;
 
   Reason observe(const Event& event) {
-    const auto* const reply =
-        event.kind == EventKind::send ? message_of<StepReply>(event) : nullptr;
+    const auto* const reply = check::sent<StepReply>(event);
     if (reply != nullptr && reply->action == Action::compensate) {
       called_off.insert({reply->transaction, reply->step});
     }
@@ -163,14 +160,13 @@ struct StepsAreUndoneInReverse {
 // --- SG-S4 ---
 
 struct SagasAreOnTheDisk {
-  Disks disks;
+  const Disks& disks;
 
   Reason observe(const Event& event) {
-    Disks::Disk& disk = disks.observe(event);
-    const auto* const request =
-        event.kind == EventKind::send ? message_of<StepRequest>(event) : nullptr;
+    const Disks::Disk& disk = disks.all.at(event.node);
+    const auto* const request = check::sent<StepRequest>(event);
     if (request == nullptr || request->action != Action::execute) return std::nullopt;
-    const std::vector<Change>& steps = disk.sagas[request->transaction];
+    const std::vector<Change>& steps = value_at(disk.sagas, request->transaction);
     if (std::find(steps.begin(), steps.end(), request->change) != steps.end()) return std::nullopt;
     return fmt::format("{} asks {} for a step of transaction {} before its disk has that step",
                        event.node, event.peer, request->transaction);

@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -20,10 +19,6 @@ constexpr std::string_view suspect_discipline = "ZK-S5";
 constexpr std::string_view no_lost_wake_up = "ZK-L5";
 constexpr std::string_view timed_acquisition = "ZK-L6";
 constexpr std::string_view leader_changes = "ZK-W8";
-
-std::unique_ptr<check::Judge> strict_judge(std::string_view id) {
-  return problem::properties_named(parts().properties, {id}).at(0).make_judge();
-}
 
 // Time that the clients have for themselves. It stands still while one waits for a server, and of a
 // long silence little counts: the whole machine may have stood still.
@@ -50,19 +45,17 @@ struct ClientsTime {
 
 // For a property with a limit of time in it. What is only overdue, and so would be said at the end
 // of the run as well, counts when it has stayed so for a while of the clients' own time.
-template <const std::string_view& id>
 struct Patient {
   static constexpr Duration grace = 3 * ClientsTime::silence_max;
 
-  std::unique_ptr<check::Judge> strict = strict_judge(id);
   ClientsTime time;
   Reason overdue;
   Duration overdue_since{};
 
-  Reason observe(const Event& event) {
+  Reason operator()(const Event& event, check::Judge& strict) {
     time.observe(event);
-    Reason reason = strict->observe(event);
-    if (reason && reason != strict->finish({event.time})) return reason;
+    Reason reason = strict.observe(event);
+    if (reason && reason != strict.finish({event.time})) return reason;
     if (std::exchange(overdue, reason) != reason) overdue_since = time.passed;
     return time.passed - overdue_since >= grace ? reason : std::nullopt;
   }
@@ -72,11 +65,10 @@ struct Patient {
 // whose clients had no cause for doubt. So an expiry counts from the client's next connection on;
 // until then the client is judged by what it hears, and by how long it has heard nothing.
 struct ExpiryIsLearned {
-  std::unique_ptr<check::Judge> strict = strict_judge(suspect_discipline);
   std::map<SessionId, NodeId> clients;
   std::map<NodeId, std::vector<LockProtocol::Output>> withheld;
 
-  Reason observe(const Event& event) {
+  Reason operator()(const Event& event, check::Judge& strict) {
     if (const auto* const opened = output_of<SessionOpened>(event)) {
       clients[opened->session] = opened->client;
     }
@@ -89,12 +81,12 @@ struct ExpiryIsLearned {
     if (event.kind == EventKind::deliver && welcome != nullptr) {
       std::erase_if(withheld[event.node], [&](const LockProtocol::Output& expiry) {
         if (expiry.as<SessionEnded>()->session == welcome->session) return false;  // sent before
-        strict->observe(
+        strict.observe(
             {.kind = EventKind::emit, .node = event.peer, .output = expiry.shared().get()});
         return true;
       });
     }
-    return strict->observe(event);
+    return strict.observe(event);
   }
 };
 
@@ -103,7 +95,7 @@ struct ExpiryIsLearned {
 struct EpochChanges {
   std::optional<Epoch> first;
 
-  Reason observe(const Event& event) {
+  Reason operator()(const Event& event, check::Judge& /*strict*/) {
     constexpr Zxid zxids_in_epoch = Zxid{1} << 32U;
     const auto* const created = output_of<ZnodeCreated>(event);
     const auto* const removed = output_of<ZnodeRemoved>(event);
@@ -115,22 +107,15 @@ struct EpochChanges {
   }
 };
 
-template <typename State>
-std::unique_ptr<check::Judge> judge_by() {
-  return std::make_unique<check::StateJudge<State, check::Searched::no>>();
-}
-
 }  // namespace
 
 std::vector<check::Property> properties_with_allowances() {
   std::vector<check::Property> all = parts().properties;
-  for (auto& [text, make_judge] : all) {
-    if (text.id == own_znode_only) make_judge = judge_by<Patient<own_znode_only>>;
-    if (text.id == no_lost_wake_up) make_judge = judge_by<Patient<no_lost_wake_up>>;
-    if (text.id == timed_acquisition) make_judge = judge_by<Patient<timed_acquisition>>;
-    if (text.id == suspect_discipline) make_judge = judge_by<ExpiryIsLearned>;
-    if (text.id == leader_changes) make_judge = judge_by<EpochChanges>;
+  for (const std::string_view id : {own_znode_only, no_lost_wake_up, timed_acquisition}) {
+    check::allow(all, id, Patient{});
   }
+  check::allow(all, suspect_discipline, ExpiryIsLearned{});
+  check::allow(all, leader_changes, EpochChanges{});
   return all;
 }
 

@@ -30,14 +30,12 @@ struct Work {
 };
 
 struct AllOfTheWork {
-  Tasks tasks;
-  Peace peace;
+  const Tasks& tasks;
+  const Peace& peace;
   std::map<NodeId, Work> works;
   std::map<SentRequest, unsigned> sent_in;  // the ownership in which it was sent first; 0: none
 
   Reason observe(const Event& event) {
-    tasks.observe(event);
-    peace.observe(event);
     if (is_crash(event)) forget(event.node);
     if (const auto* const served = output_of<Served>(event)) return judge(*served);
     const Tasked* const task = tasks.find(event.node);
@@ -125,14 +123,12 @@ struct AllOfTheWork {
 // --- ZK-S9 ---
 
 struct EachReportHasItsPlace {
-  Tasks tasks;
-  Peace peace;
+  const Tasks& tasks;
+  const Peace& peace;
   std::map<Claimant, Zxid> held;      // with which token
   std::map<Claimant, Time> asked_at;  // what it waits for
 
   Reason observe(const Event& event) {
-    tasks.observe(event);
-    peace.observe(event);
     if (is_crash(event)) {
       const auto is_its = [&](const auto& one) { return one.first.client == event.node; };
       std::erase_if(held, is_its);
@@ -245,21 +241,17 @@ Duration rest_before(const Round& round, const Tasked& task) {
 }
 
 struct OneRequestARound {
-  Tasks tasks;
-  Peace peace;
-  Rounds rounds;
+  const Tasks& tasks;
+  const Peace& peace;
+  const Rounds& rounds;
 
-  Reason observe(const Event& event) {
-    tasks.observe(event);
-    peace.observe(event);
+  Reason observe_before(const Event& event) {
     const auto* const requested = output_of<Requested>(event);
-    Reason reason = requested == nullptr ? std::nullopt : judge(event, *requested);
-    rounds.observe(event);
-    return reason;
+    return requested == nullptr ? std::nullopt : judge(event, *requested);
   }
 
   Reason judge(const Event& event, const Requested& requested) {
-    const Round& round = rounds.of[event.node];
+    const Round& round = value_at(rounds.of, event.node);
     if (round.is_open) {
       return fmt::format("{} reports Requested once more, and its round is not over", event.node);
     }
@@ -283,16 +275,13 @@ struct OneRequestARound {
 // --- ZK-L8 ---
 
 struct CarriesOn {
-  Tasks tasks;
-  Peace peace;
-  Rounds rounds;
+  const Tasks& tasks;
+  const Peace& peace;
+  const Rounds& rounds;
   std::map<NodeId, Time> owners;  // since when each has made no progress
   std::map<NodeId, bool> errand_is_due;
 
   Reason observe(const Event& event) {
-    tasks.observe(event);
-    peace.observe(event);
-    rounds.observe(event);
     follow(event);
     return judge(event.time);
   }

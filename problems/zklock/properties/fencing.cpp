@@ -25,12 +25,11 @@ namespace {
 // --- ZK-S2 ---
 
 struct StaleWritesAreRefused {
-  Ledger ledger;
+  const Ledger& ledger;
   std::map<SentRequest, Zxid> sent_in;  // the ownership, by its rank; 0: none
   Zxid latest_served = 0;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
     if (event.kind == EventKind::send) return judge_sending(event);
     if (const auto* const served = output_of<Served>(event)) return judge(*served);
     if (const auto* const refused = output_of<Refused>(event)) return judge(*refused);
@@ -150,10 +149,9 @@ struct TwoBelieve {
 };
 
 struct SecondLockIsTaken {
-  Ledger ledger;
+  const Ledger& ledger;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
     const auto* const acquired = output_of<Acquired>(event);
     if (acquired == nullptr || acquired->lock == protecting_lock) return std::nullopt;
     const auto owned = ledger.latest.find({event.node, std::string(protecting_lock)});
@@ -196,11 +194,10 @@ struct DirectoryIsUsedAgain {
 };
 
 struct OwnerGoesOnElsewhere {
-  Hearings hearings;
+  const Hearings& hearings;
   std::map<NodeId, NodeId> acquired_at;  // the server
 
   Reason observe(const Event& event) {
-    hearings.observe(event);
     const bool stops = output_of<Released>(event) != nullptr || output_of<Lost>(event) != nullptr;
     if (stops || is_crash(event)) acquired_at.erase(event.node);
     const auto heard = hearings.of.find(event.node);

@@ -22,6 +22,7 @@ using check::Calm;
 using check::is_boot;
 using check::is_crash;
 using check::Reason;
+using check::value_at;
 
 std::vector<Property> safety_properties();
 std::vector<Property> session_properties();
@@ -242,16 +243,14 @@ struct Clocks {
 
 // Whether, and since when, nobody is disturbed. Time limits run only then.
 struct Peace {
-  Calm calm;
-  Clocks clocks;
+  const Calm& calm;
+  const Clocks& clocks;
   Duration longest_timeout{};  // of all sessions
 
   void observe(const Event& event) {
-    calm.observe(event);
     if (const auto* const opened = output_of<SessionOpened>(event)) {
       longest_timeout = std::max(longest_timeout, opened->timeout);
     }
-    clocks.observe(event);
   }
 
   // Everybody who is up can work together, with a majority of the ensemble and with the resource.

@@ -27,18 +27,17 @@ constexpr unsigned hand_over_requests_max = 6;
 // --- ZK-L1 ---
 
 struct TheLockIsOwnedAgain {
-  Ledger ledger;
-  Peace peace;
-  Wanting wanting;
+  const Ledger& ledger;
+  const Peace& peace;
+  const Wanting& wanting;
+  Calm calm;  // not the clerk's, for which one message lost to an absent resource ends all calm
   bool has_lost_server = false;
   std::map<std::string, Time> moved_at;  // when the lock was last acquired, or given back
   Time nothing_before{};                 // unless somebody tells something
 
   Reason observe(const Event& event) {
     if (!is_telling(event) && event.time < nothing_before) return std::nullopt;
-    ledger.observe(event);
-    peace.observe(event);
-    wanting.observe(event);
+    calm.observe(event);
     has_lost_server = has_lost_server || (is_crash(event) && is_server(event.node));
     if (const auto* const acquired = output_of<Acquired>(event)) {
       moved_at[acquired->lock] = event.time;
@@ -54,17 +53,17 @@ struct TheLockIsOwnedAgain {
 
   Reason judge(Time now) {
     nothing_before = Time::max();
-    if (!peace.is_calm()) return std::nullopt;
+    if (!Peace{calm, peace.clocks}.is_calm()) return std::nullopt;
     const Duration least = peace.longest_timeout + 2 * tick + detection_slack +
                            (has_lost_server ? peace.longest_timeout + change_of_leader : 0s);
     for (const auto& [claimant, since] : wanting.since) {
       const auto moved = moved_at.find(claimant.lock);
       const Time moved_then = moved == moved_at.end() ? Time{} : moved->second;
-      const Time end = std::max({since, peace.calm.since(), moved_then}) + least;
+      const Time end = std::max({since, calm.since(), moved_then}) + least;
       nothing_before = std::min(nothing_before, end);
       if (now <= end) continue;
       const auto owner = ledger.owner(claimant.lock);
-      const bool is_held = owner && peace.calm.up().contains(*owner);
+      const bool is_held = owner && calm.up().contains(*owner);
       if (now <= end + (is_held ? longest_work : 0s)) continue;
       return fmt::format("{} waits for the lock {} since {}ms; {}", claimant.client, claimant.lock,
                          since / 1ms,
@@ -87,22 +86,22 @@ struct Turn {
 };
 
 struct ReleaseIsPrompt {
-  Ledger ledger;
-  Peace peace;
-  Wanting wanting;
+  const Ledger& ledger;
+  const Peace& peace;
+  const Wanting& wanting;
   std::map<std::string, Turn> turns;  // of each lock
+  bool is_free = false;               // this event asks for a lock that nobody has or wants
+
+  void observe_before(const Event& event) {
+    const auto* const requested = output_of<Requested>(event);
+    is_free = requested != nullptr && !ledger.owner(requested->lock) &&
+              !wanting.is_wanted(requested->lock) && ledger.is_queue_empty(requested->lock);
+  }
 
   Reason observe(const Event& event) {
-    peace.observe(event);
     if (const auto* const acquired = output_of<Acquired>(event)) turns.erase(acquired->lock);
     Reason late = judge(event.time);
-    const auto* const requested = output_of<Requested>(event);
-    const bool is_free = requested != nullptr && !ledger.owner(requested->lock) &&
-                         !wanting.is_wanted(requested->lock) &&
-                         ledger.is_queue_empty(requested->lock);
-    ledger.observe(event);
-    wanting.observe(event);
-    if (is_free) turns[requested->lock] = {event.node, NodeId{}, event.time};
+    if (is_free) turns[output_of<Requested>(event)->lock] = {event.node, NodeId{}, event.time};
     if (const auto* const released = output_of<Released>(event)) begin(event, released->lock);
     std::erase_if(turns, [&](const auto& entry) {
       return !wanting.since.contains({entry.second.waiter, entry.first}) ||
@@ -141,13 +140,11 @@ struct ReleaseIsPrompt {
 // --- ZK-L3 ---
 
 struct InTheOrderOfNumbers {
-  Ledger ledger;
-  Wanting wanting;
+  const Ledger& ledger;
+  const Wanting& wanting;
 
   // Who stands further in front still wants the lock, and its znode is there.
   Reason observe(const Event& event) {
-    ledger.observe(event);
-    wanting.observe(event);
     const auto* const acquired = output_of<Acquired>(event);
     if (acquired == nullptr) return std::nullopt;
     const auto own = ledger.place_of(event.node, acquired->lock);
@@ -169,16 +166,14 @@ struct InTheOrderOfNumbers {
 // --- ZK-L4 ---
 
 struct NoHerd {
-  Peace peace;
-  Wanting wanting;
+  const Peace& peace;
+  const Wanting& wanting;
   std::set<NodeId> old_waiters;               // from before the release
   std::map<Zxid, std::set<NodeId>> woken_by;  // a change
   bool is_changing_hands = false;
   unsigned requests = 0;
 
   Reason observe(const Event& event) {
-    peace.observe(event);
-    wanting.observe(event);
     if (output_of<Released>(event) != nullptr) {
       is_changing_hands = peace.is_calm() && peace.settled_at() <= event.time;
       requests = 0;
@@ -218,15 +213,12 @@ struct NoHerd {
 // --- ZK-L5 ---
 
 struct NoLostWakeUp {
-  Ledger ledger;
-  Peace peace;
-  Wanting wanting;
+  const Ledger& ledger;
+  const Peace& peace;
+  const Wanting& wanting;
   std::map<Zxid, Time> first_since;  // znodes with nothing before them in their queue
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
-    peace.observe(event);
-    wanting.observe(event);
     const bool changes_queue =
         output_of<ZnodeCreated>(event) != nullptr || output_of<ZnodeRemoved>(event) != nullptr;
     if (changes_queue) find_first(event.time);
@@ -265,21 +257,17 @@ struct NoLostWakeUp {
 // --- ZK-L6 ---
 
 struct NothingIsLeftBehind {
-  Ledger ledger;
-  Peace peace;
-  Tasks tasks;
-  Wanting wanting;
+  const Ledger& ledger;
+  const Peace& peace;
+  const Tasks& tasks;
+  const Wanting& wanting;
   std::set<Claimant> gave_up;
   std::map<Zxid, Time> due;         // znodes of those that gave up, and since when
   std::map<NodeId, Time> awake_at;  // who should have given up, and was first seen after that
 
   Reason observe(const Event& event) {
-    tasks.observe(event);
-    wanting.observe(event);
     const auto* const acquired = output_of<Acquired>(event);
     const bool is_unasked = acquired != nullptr && gave_up.contains({event.node, acquired->lock});
-    ledger.observe(event);
-    peace.observe(event);
     if (is_unasked) {
       return fmt::format("{} had given up, and acquired the lock {}", event.node, acquired->lock);
     }

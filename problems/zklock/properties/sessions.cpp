@@ -13,14 +13,11 @@ namespace {
 // --- ZK-S5 ---
 
 struct SuspectsDoNothing {
-  Ledger ledger;
-  Hearings hearings;
-  Clocks clocks;
+  const Ledger& ledger;
+  const Hearings& hearings;
+  const Clocks& clocks;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
-    hearings.observe(event);
-    clocks.observe(event);
     const bool acts = event.kind == EventKind::send && is_resource_request(event);
     if (!acts) return std::nullopt;
     const auto owned = ledger.latest.find({event.node, std::string(protecting_lock)});
@@ -62,17 +59,14 @@ struct SuspectsDoNothing {
 // --- ZK-L7 ---
 
 struct OwnersKeepIt {
-  Ledger ledger;
-  Hearings hearings;
-  Clocks clocks;
+  const Ledger& ledger;
+  const Hearings& hearings;
+  const Clocks& clocks;
 
   Reason observe(const Event& event) {
-    ledger.observe(event);
-    hearings.observe(event);
-    clocks.observe(event);
     const auto* const lost = output_of<Lost>(event);
     if (lost == nullptr) return std::nullopt;
-    const Ownership& ownership = ledger.latest[{event.node, lost->lock}];
+    const Ownership& ownership = ledger.latest.at({event.node, lost->lock});
     const bool session_lives = ledger.sessions.contains(ownership.session);
     const auto found = hearings.of.find(event.node);
     const bool is_known = session_lives && found != hearings.of.end();

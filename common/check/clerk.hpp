@@ -1,0 +1,206 @@
+// What judges know of a run (who is up, who holds what) is kept once, by the clerk.
+//
+// A fact and a judge's state are both plain structs. Each names the facts that it needs as its
+// first members, which are constant references, and has one or both of
+//   observe(const Event&)          those facts have seen the event
+//   observe_before(const Event&)   they have not yet; all of these are called first
+//
+//   struct NobodyWaits {
+//     static constexpr std::array heeds{EventKind::timer};  // optional: it is spared the others
+//     const Calm& calm;
+//     Time asked_at{};
+//     Reason observe(const Event& event);
+//   };
+#pragma once
+
+#include "common/check/members.hpp"
+#include "common/core/encode.hpp"
+#include "common/core/rename.hpp"
+#include "common/trace/event.hpp"
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+namespace dsys::check {
+
+// Why a property is broken, or what was seen; none: it goes on.
+using Reason = std::optional<std::string>;
+
+// How a run ended.
+struct Ending {
+  Time time{};
+  bool exhausted = false;  // it would not have ended by itself: a storm
+};
+
+// Whether a search may carry a judge and its facts along: they are copied, compared and renamed.
+enum class Searched : bool { no, yes };
+
+// When an event is shown: before the facts have seen it, or after.
+enum class Moment : std::uint8_t { before, after };
+
+class Clerk;
+
+// A fact or a judge's state, whatever its type.
+class Listener {
+ public:
+  struct Interest {
+    bool before = false;
+    bool after = true;
+    std::span<const EventKind> kinds;  // none: all
+  };
+
+  explicit Listener(const Interest& interest) : interest_(interest) {}
+  Listener(const Listener&) = delete;
+  Listener& operator=(const Listener&) = delete;
+  virtual ~Listener() = default;
+
+  bool heeds(EventKind kind, Moment moment) const;
+  virtual Reason hear(const Event& event, Moment moment) = 0;
+  virtual Reason finish(const Ending& /*ending*/) { return std::nullopt; }
+
+  // For a search; false from one that cannot do it. The other clerk has its facts already.
+  virtual bool copy_to(Clerk& /*other*/) const { return false; }
+  virtual bool rename(const Renaming& /*names*/) { return false; }
+  virtual void encode_to(std::string& /*out*/) const {}
+
+ private:
+  Interest interest_;
+};
+
+class Clerk {
+ public:
+  struct Entry {
+    std::unique_ptr<Listener> listener;
+    const void* type = nullptr;
+    const void* state = nullptr;
+  };
+
+  // Each stands behind the facts that it names, so events are shown in this order.
+  const std::vector<Entry>& entries() const { return entries_; }
+
+  // Keeps a new one, as the last entry.
+  template <typename State, Searched searched>
+  State& add();
+  // Owns the listener from now on. A smart pointer here would be compiled anew for each type.
+  void adopt(Listener* listener, const void* type = nullptr, const void* state = nullptr);
+
+  // The one of this type; it is made when it is first named.
+  template <typename Fact, Searched searched>
+  const Fact& fact() {
+    const void* const known = find(&type_mark<Fact>);
+    return known != nullptr ? *static_cast<const Fact*>(known) : add<Fact, searched>();
+  }
+
+ private:
+  template <typename State>
+  static inline char type_mark = 0;  // its address stands for the type
+
+  const void* find(const void* type) const;
+
+  std::vector<Entry> entries_;
+};
+
+namespace detail {
+
+// Becomes the fact that a member refers to.
+template <typename State, Searched searched, std::size_t place>
+struct NamedFact {
+  Clerk& clerk;
+
+  template <OtherThan<State> Fact>
+  operator const Fact&() const {  // NOLINT(google-explicit-constructor)
+    return clerk.fact<Fact, searched>();
+  }
+};
+
+template <typename State, Searched searched>
+struct Kept : Listener {
+  static constexpr bool looks_before = requires { &State::observe_before; };
+  static constexpr bool looks_after = requires { &State::observe; };
+  static_assert(looks_before || looks_after,
+                "this type has neither observe nor observe_before; if it is a member, it must "
+                "stand behind the references to facts");
+
+  State state;
+
+  template <std::size_t... place>
+  Kept([[maybe_unused]] Clerk& clerk, std::index_sequence<place...> /*facts*/)
+      : Listener({looks_before, looks_after, kinds()}),
+        state{NamedFact<State, searched, place>{clerk}...} {}
+
+  static std::span<const EventKind> kinds() {
+    if constexpr (requires { State::heeds; }) return State::heeds;
+    return {};
+  }
+
+  Reason hear(const Event& event, [[maybe_unused]] Moment moment) override {
+    if constexpr (looks_before) {
+      if (!looks_after || moment == Moment::before) {
+        return reason_of([&] { return state.observe_before(event); });
+      }
+    }
+    if constexpr (looks_after) return reason_of([&] { return state.observe(event); });
+    return std::nullopt;
+  }
+
+  Reason finish([[maybe_unused]] const Ending& ending) override {
+    if constexpr (requires { state.finish(ending); }) return state.finish(ending);
+    return std::nullopt;
+  }
+
+  // Who only takes note returns nothing.
+  template <typename Look>
+  static Reason reason_of(Look look) {
+    if constexpr (std::is_void_v<decltype(look())>) {
+      look();
+      return std::nullopt;
+    } else {
+      return look();
+    }
+  }
+};
+
+template <typename State>
+struct Carried final : Kept<State, Searched::yes> {
+  using Kept<State, Searched::yes>::Kept;
+
+  bool copy_to(Clerk& other) const override {
+    own_members(other.add<State, Searched::yes>()) = own_members(this->state);
+    return true;
+  }
+  bool rename(const Renaming& names) override {
+    const auto rename_all = [&]<typename... Member>([[maybe_unused]] Member&... members) {
+      constexpr bool is_possible = (is_renameable<Member>() && ...);
+      if constexpr (is_possible) (dsys::rename(members, names), ...);
+      return is_possible;
+    };
+    return std::apply(rename_all, own_members(this->state));
+  }
+  void encode_to(std::string& out) const override {
+    std::apply([&](const auto&... members) { (encode(out, members), ...); },
+               own_members(this->state));
+  }
+};
+
+}  // namespace detail
+
+template <typename State, Searched searched>
+State& Clerk::add() {
+  using Holder = std::conditional_t<searched == Searched::yes, detail::Carried<State>,
+                                    detail::Kept<State, Searched::no>>;
+  auto* const holder =
+      new Holder(*this, std::make_index_sequence<detail::references_in<State>()>());
+  adopt(holder, &type_mark<State>, &holder->state);
+  return holder->state;
+}
+
+}  // namespace dsys::check
