@@ -1,5 +1,6 @@
-// Run by the build. A problem reads its texts when it is first asked for, and names a wrong line.
+// Run by the build: names the first wrong line in each problem's scenarios.txt and grading.txt.
 #include "apps/dsys/problems.hpp"
+#include "common/problem/scenario_text.hpp"
 
 #include <cstdio>
 #include <exception>
@@ -7,8 +8,11 @@
 int main() {
   int status = 0;
   for (const dsys::cli::PlannedProblem& planned : dsys::all_problems()) {
+    if (planned.problem == nullptr) continue;
     try {
-      if (planned.problem != nullptr) (void)planned.problem();
+      const dsys::problem::Problem& problem = planned.problem();
+      for (const auto& one : problem.scenarios) check_written(problem, one);
+      for (const auto& one : problem.explorations) check_written(problem, one);
     } catch (const std::exception& error) {
       (void)std::fprintf(stderr, "error: %s\n", error.what());
       status = 1;

@@ -32,11 +32,6 @@ enum class Mishap : std::uint8_t {
   broken_off,  // two do not hear each other for so long, from this message on
 };
 
-// What can happen to a message, and to a server and its disk.
-inline const std::vector<Mishap> message_mishaps{Mishap::lost, Mishap::repeated, Mishap::late};
-inline const std::vector<Mishap> server_mishaps{Mishap::crash, Mishap::power_loss, Mishap::blackout,
-                                                Mishap::pause};
-
 std::string_view to_string(Mishap mishap);
 std::vector<Mishap> all_mishaps();
 

@@ -10,6 +10,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace dsys::check {
@@ -72,6 +73,7 @@ struct RunResult {
   // nodes, the length and the seed it gives this run again.
   std::vector<std::string> script{};
   std::vector<std::string> faults{};
+  std::size_t steps_taken = 0;  // of that script
   bool has_nodes_under_test = false;
   // Who is not under test, the absent ones too: clients, or what the problem gives.
   std::vector<std::string> others{};
@@ -83,6 +85,10 @@ struct RunResult {
   }
   bool is_fine() const { return !any_broken() && !failure && !ending.exhausted; }
 };
+
+// What the steps of a script may name.
+sim::Vocabulary vocabulary_of(const ProtocolTypes& protocol, const sim::Cast& participants,
+                              const std::vector<std::string_view>& roles);
 
 // A run that takes this many handler calls in a second of virtual time will not end by itself.
 constexpr std::uint64_t inputs_per_second_max = 20'000;

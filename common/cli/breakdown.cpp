@@ -29,7 +29,7 @@ std::string told_shrunk(const Problem& problem, const Breakdown& breakdown) {
 
 }  // namespace
 
-Breakdown breakdown_of(const ScenarioText& scenario, const check::RunOptions& run,
+Breakdown breakdown_of(const Scenario& scenario, const check::RunOptions& run,
                        const check::RunResult& result) {
   Breakdown breakdown{.scenario = &scenario,
                       .run = run,

@@ -12,7 +12,7 @@
 namespace dsys::cli {
 
 struct Breakdown {
-  const ScenarioText* scenario = nullptr;
+  const Scenario* scenario = nullptr;
   check::RunOptions run;
   std::vector<check::Verdict> broken;
   std::optional<check::RunFailure> failure;
@@ -21,7 +21,7 @@ struct Breakdown {
 };
 
 // Of a run that is not fine.
-Breakdown breakdown_of(const ScenarioText& scenario, const check::RunOptions& run,
+Breakdown breakdown_of(const Scenario& scenario, const check::RunOptions& run,
                        const check::RunResult& result);
 
 // Looks for a smaller run that breaks what broke first.

@@ -4,6 +4,7 @@
 #include "common/cli/exploration.hpp"
 #include "common/cli/report.hpp"
 #include "common/cli/saved_way.hpp"
+#include "common/cli/scenario_file.hpp"
 #include "common/cli/shell_words.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"
@@ -27,7 +28,7 @@ namespace {
 
 // What many seeds of one scenario came to.
 struct Sweep {
-  const ScenarioText* scenario = nullptr;
+  const Scenario* scenario = nullptr;
   std::uint64_t events = 0;
   std::map<std::string_view, std::uint64_t> seen;  // sometimes-properties: in how many seeds
   std::uint64_t broken_seeds = 0;
@@ -47,7 +48,7 @@ void add_run(Sweep& sweep, const check::RunResult& result, const check::RunOptio
 }
 
 // The seeds are shared out among the jobs; the sums do not depend on who ran which.
-Sweep sweep_scenario(const Problem& problem, const ScenarioText& scenario, const Cast& cast,
+Sweep sweep_scenario(const Problem& problem, const Scenario& scenario, const Cast& cast,
                      const CheckOptions& options, CheckProgress& progress) {
   Sweep sweep{.scenario = &scenario, .seen = {}};
   std::mutex mutex;
@@ -98,21 +99,21 @@ std::string sweep_json(const Problem& problem, const Sweep& sweep, const CheckOp
       seen);
 }
 
-std::vector<const ScenarioText*> chosen_scenarios(const Problem& problem, const std::string& word) {
-  if (!word.empty()) return {&scenario_named(problem, word)};
-  std::vector<const ScenarioText*> all;
-  for (const ScenarioText& one : problem.scenarios) all.push_back(&one);
+std::vector<const Scenario*> chosen_scenarios(const Problem& problem, const std::string& word) {
+  if (!word.empty()) return scenarios_named(problem, word);
+  std::vector<const Scenario*> all;
+  for (const Scenario& one : problem.scenarios) all.push_back(&one);
   return all;
 }
 
 // --- Explorations ---
 
-std::vector<const ExplorationText*> chosen_explorations(const Problem& problem,
-                                                        const std::string& word) {
+std::vector<const Exploration*> chosen_explorations(const Problem& problem,
+                                                    const std::string& word) {
   if (word.empty()) return {};
   if (word != "all") return {&exploration_named(problem, word)};
-  std::vector<const ExplorationText*> all;
-  for (const ExplorationText& one : problem.explorations) all.push_back(&one);
+  std::vector<const Exploration*> all;
+  for (const Exploration& one : problem.explorations) all.push_back(&one);
   return all;
 }
 
@@ -131,7 +132,7 @@ std::string_view how_it_ended(search::SearchEnd end) {
   }
 }
 
-void print_explored(const Problem& problem, const ExplorationText& exploration,
+void print_explored(const Problem& problem, const Exploration& exploration,
                     const Explored& explored, double seconds, const CheckOptions& options,
                     Terminal& terminal) {
   if (explored.failure) {
@@ -145,8 +146,8 @@ void print_explored(const Problem& problem, const ExplorationText& exploration,
       fmt::format("  {} {:<24} {:>12} states {:>12} transitions {:>3} steps {:>6.1f}s",
                   terminal.styled(fine ? Style::good : Style::bad, fine ? "holds " : "BROKEN"),
                   exploration.name, counts.states, counts.transitions, counts.depth, seconds));
-  terminal.paragraph(fmt::format("{}; {}{}", counted(exploration.nodes, "node"), exploration.bounds,
-                                 how_it_ended(explored.outcome.end)),
+  terminal.paragraph(fmt::format("{}; {}{}", counted(exploration.nodes, "node"),
+                                 exploration.bounds_text(), how_it_ended(explored.outcome.end)),
                      9);
   if (!explored.asymmetry.empty()) {
     terminal.paragraph(
@@ -188,7 +189,7 @@ struct Findings {
 void check_seeds(const Problem& problem, const Cast& cast, const CheckOptions& options,
                  Findings& findings, Terminal& terminal) {
   const auto scenarios = chosen_scenarios(problem, options.scenario);
-  for (const ScenarioText* scenario : scenarios) check_nodes(*scenario, options.run.nodes);
+  for (const Scenario* scenario : scenarios) check_nodes(*scenario, options.run.nodes);
   if (!options.json) {
     terminal.line(terminal.styled(
         Style::strong, fmt::format("{}: {}, seeds {} to {}", problem.title, cast.text(),
@@ -196,7 +197,7 @@ void check_seeds(const Problem& problem, const Cast& cast, const CheckOptions& o
   }
   CheckProgress progress(scenarios);
   if (progress.is_worth_weighing(options)) progress.weigh(problem, cast, options);
-  for (const ScenarioText* scenario : scenarios) {
+  for (const Scenario* scenario : scenarios) {
     const Sweep sweep = sweep_scenario(problem, *scenario, cast, options, progress);
     progress.finish_scenario();
     findings.violation = findings.violation || sweep.broken_seeds > 0;
@@ -204,6 +205,9 @@ void check_seeds(const Problem& problem, const Cast& cast, const CheckOptions& o
       findings.scenarios.push_back(sweep_json(problem, sweep, options));
     } else {
       print_sweep(problem, sweep, options, terminal);
+      check::RunOptions shown = options.run;
+      shown.seed = sweep.first ? sweep.first->run.seed : options.first_seed;
+      print_remarks(problem, *scenario, shown, terminal);
     }
   }
 }
@@ -211,7 +215,7 @@ void check_seeds(const Problem& problem, const Cast& cast, const CheckOptions& o
 void check_faults(const Problem& problem, const Cast& cast, const CheckOptions& options,
                   Findings& findings, Terminal& terminal) {
   const auto scenarios = chosen_scenarios(problem, options.scenario);
-  for (const ScenarioText* scenario : scenarios) check_nodes(*scenario, options.run.nodes);
+  for (const Scenario* scenario : scenarios) check_nodes(*scenario, options.run.nodes);
   if (!options.json) {
     terminal.line(terminal.styled(
         Style::strong, fmt::format("{}: {}, every fault at every moment of seed {}", problem.title,
@@ -219,7 +223,7 @@ void check_faults(const Problem& problem, const Cast& cast, const CheckOptions& 
   }
   CheckProgress progress(scenarios);
   if (progress.is_worth_weighing(options)) progress.weigh(problem, cast, options);
-  for (const ScenarioText* scenario : scenarios) {
+  for (const Scenario* scenario : scenarios) {
     const EveryFault tried = try_every_fault(problem, *scenario, cast, options, &progress);
     progress.finish_scenario();
     findings.violation = findings.violation || tried.broken_runs > 0;
@@ -240,7 +244,7 @@ void check_orders(const Problem& problem, const Cast& cast, const CheckOptions& 
     terminal.line(terminal.styled(
         Style::strong, fmt::format("{}: {}, every order of events", problem.title, cast.text())));
   }
-  for (const ExplorationText* one : explorations) {
+  for (const Exploration* one : explorations) {
     const auto begin = std::chrono::steady_clock::now();
     const Explored result =
         explored(problem, *one, cast, options.limits, {.names = !options.names_apart});
@@ -253,7 +257,7 @@ void check_orders(const Problem& problem, const Cast& cast, const CheckOptions& 
     if (has_way && is_first && !options.save.empty()) {
       save_way(options.save, {.problem = std::string(problem.name),
                               .exploration = std::string(one->name),
-                              .opening = one->opening,
+                              .opening = one->opening_text(),
                               .implementation = options.implementation,
                               .steps = result.path.steps});
     }

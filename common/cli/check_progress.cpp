@@ -8,7 +8,7 @@
 
 namespace dsys::cli {
 
-CheckProgress::CheckProgress(std::vector<const ScenarioText*> scenarios)
+CheckProgress::CheckProgress(std::vector<const Scenario*> scenarios)
     : scenarios_(std::move(scenarios)), weights_(scenarios_.size(), 1.0) {}
 
 bool CheckProgress::is_worth_weighing(const CheckOptions& options) const {

@@ -11,7 +11,7 @@ namespace dsys::cli {
 
 class CheckProgress {
  public:
-  explicit CheckProgress(std::vector<const ScenarioText*> scenarios);
+  explicit CheckProgress(std::vector<const Scenario*> scenarios);
 
   // Whether somebody looks, and a run more of each scenario is little beside the check itself.
   bool is_worth_weighing(const CheckOptions& options) const;
@@ -26,7 +26,7 @@ class CheckProgress {
   void finish_scenario();
 
  private:
-  std::vector<const ScenarioText*> scenarios_;
+  std::vector<const Scenario*> scenarios_;
   std::vector<double> weights_;
   std::size_t present_ = 0;
   ProgressBar bar_{""};

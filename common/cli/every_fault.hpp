@@ -21,7 +21,7 @@ struct Moment {
 };
 
 struct EveryFault {
-  const ScenarioText* scenario = nullptr;
+  const Scenario* scenario = nullptr;
   std::size_t places = 0;  // where a fault could matter
   std::uint64_t runs = 0;  // the first one, without a fault of ours, included
   std::uint64_t events = 0;
@@ -32,7 +32,7 @@ struct EveryFault {
 };
 
 // The seed of the options, which say the rest of the run too.
-EveryFault try_every_fault(const Problem& problem, const ScenarioText& scenario, const Cast& cast,
+EveryFault try_every_fault(const Problem& problem, const Scenario& scenario, const Cast& cast,
                            const CheckOptions& options, CheckProgress* progress = nullptr);
 
 // A row for each moment.

@@ -4,6 +4,7 @@
 #include "common/cli/report.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
+#include "common/core/text.hpp"
 
 #include <fmt/format.h>
 
@@ -57,21 +58,21 @@ std::string words_of_step(const std::string& text) {
   return words;
 }
 
-const ExplorationText& exploration_named(const Problem& problem, std::string_view word) {
-  if (const ExplorationText* const found = find_exploration(problem, word)) return *found;
+const Exploration& exploration_named(const Problem& problem, std::string_view word) {
+  if (const Exploration* const found = find_exploration(problem, word)) return *found;
   if (problem.explorations.empty()) {
     throw UsageError(
         fmt::format("--explore {}: {} has no explorations; its scenarios are checked "
                     "by seeds",
                     in_quotes(word), problem.name));
   }
-  std::vector<std::string_view> names = names_of(problem.explorations, &ExplorationText::name);
+  std::vector<std::string_view> names = names_of(problem.explorations, &Exploration::name);
   names.insert(names.begin(), "all");
   throw UsageError(fmt::format("--explore {}: {} has no such exploration; {}", in_quotes(word),
                                problem.name, right_name(word, names)));
 }
 
-Explored explored(const Problem& problem, const ExplorationText& exploration, const Cast& cast,
+Explored explored(const Problem& problem, const Exploration& exploration, const Cast& cast,
                   const search::SearchLimits& limits, const search::Reductions& reductions) {
   ProgressBar bar(std::string(exploration.name));
   ExploreRequest request{
@@ -84,12 +85,16 @@ Explored explored(const Problem& problem, const ExplorationText& exploration, co
   return problem.explore(request);
 }
 
-void print_exploration(const ExplorationText& exploration, Terminal& terminal) {
+void print_exploration(const Exploration& exploration, Terminal& terminal) {
+  print_exploration(exploration, exploration.bounds_text(), terminal);
+}
+
+void print_exploration(const Exploration& exploration, std::string_view bounds,
+                       Terminal& terminal) {
   terminal.paragraph(fmt::format("Search {}: {}.", exploration.name, exploration.title));
-  terminal.paragraph(
-      fmt::format("{}; {}.", counted(exploration.nodes, "node"), exploration.bounds));
+  terminal.paragraph(fmt::format("{}; {}.", counted(exploration.nodes, "node"), bounds));
   if (!exploration.opening.empty()) {
-    terminal.paragraph(fmt::format("Opening: {}.", exploration.opening));
+    terminal.paragraph(fmt::format("Opening: {}.", printable(exploration.opening_text())));
   }
 }
 
@@ -173,8 +178,8 @@ void print_parting(Entries::const_iterator reference, Entries::const_iterator fl
 
 }  // namespace
 
-void print_reference_way(const Problem& problem, const ExplorationText& exploration,
-                         const Path& flawed, Terminal& terminal) {
+void print_reference_way(const Problem& problem, const Exploration& exploration, const Path& flawed,
+                         Terminal& terminal) {
   const Path path = problem.retrace(
       {.exploration = std::string(exploration.name), .leaves_out = true}, flawed.steps);
   const auto [own, other] = std::mismatch(path.entries.begin(), path.entries.end(),
@@ -196,7 +201,7 @@ void print_reference_way(const Problem& problem, const ExplorationText& explorat
                   path.broken ? path.broken->text.id : "nothing"));
 }
 
-std::string exploration_members(const ExplorationText& exploration, const Explored& explored) {
+std::string exploration_members(const Exploration& exploration, const Explored& explored) {
   const search::SearchOutcome& outcome = explored.outcome;
   constexpr std::array<std::string_view, 7> ends{"complete", "violation", "states", "transitions",
                                                  "calls",    "memory",    "depth"};
@@ -204,7 +209,7 @@ std::string exploration_members(const ExplorationText& exploration, const Explor
       R"("exploration":{},"nodes":{},"bounds":{},"end":{},"states":{},"transitions":{},)"
       R"("depth":{},"frontier":{},"cut_off":{},"handler_calls":{},"asymmetry":{},"failure":{},)"
       R"("violation":{},"steps":{})",
-      json_quoted(exploration.name), exploration.nodes, json_quoted(exploration.bounds),
+      json_quoted(exploration.name), exploration.nodes, json_quoted(exploration.bounds_text()),
       json_quoted(explored.failure        ? "not_searched"
                   : explored.path.failure ? "failure"
                                           : ends[static_cast<std::size_t>(outcome.end)]),

@@ -234,10 +234,12 @@ void print_grade(const Graded& all, const GradeOptions& options, Terminal& termi
   if (grade.stage_reached < rubric.stages.size()) {
     const unsigned next = grade.stage_reached + 1;
     terminal.paragraph(fmt::format("Next: stage {}, {}.", next, rubric.stages[next - 1].title));
-    terminal.paragraph(
-        fmt::format("dsys {} grade {} --stage {}{}", all.problem->name, program_words(options),
-                    next, options.hint ? "" : "   (--hint tells more)"),
-        2);
+    std::string words = program_words(options);
+    for (const std::string& file : options.scenario_files)
+      words += " --scenario " + shell_word(file);
+    terminal.paragraph(fmt::format("dsys {} grade {} --stage {}{}", all.problem->name, words, next,
+                                   options.hint ? "" : "   (--hint tells more)"),
+                       2);
   } else {
     terminal.paragraph(fmt::format(
         "All stages are passed. Next: dsys {} quiz, which asks what an interviewer asks then.",
@@ -284,7 +286,8 @@ int grade_once(const Problem& problem, const GradeOptions& options, const BuiltP
   const bool is_built = !program.complaint;
   const Graded all =
       is_built ? graded(problem, program.cast, options) : not_built(problem, program, options);
-  if (is_built && !options.first_loss) note_grade(all);
+  // Progress is out of 100.
+  if (is_built && !options.first_loss && options.scenario_files.empty()) note_grade(all);
   if (options.json) {
     terminal.line(grade_json(all));
   } else if (!is_built) {

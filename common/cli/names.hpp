@@ -7,11 +7,10 @@
 
 namespace dsys::cli {
 
-using problem::AlternativeText;
-using problem::ExplorationText;
+using check::Flaw;
+using problem::Alternative;
 using problem::Explored;
 using problem::ExploreRequest;
-using problem::FlawText;
 using problem::OwnOption;
 using problem::OwnValues;
 using problem::OwnVerb;
@@ -19,9 +18,10 @@ using problem::Path;
 using problem::Problem;
 using problem::Recording;
 using problem::RunRequest;
-using problem::ScenarioText;
 using screen::ProgressBar;
 using screen::Style;
 using screen::Terminal;
+using search::Exploration;
+using sim::Scenario;
 
 }  // namespace dsys::cli

@@ -60,6 +60,9 @@ struct PlayerWords {
 
   void add_to(CLI::App& app, const Problem& problem);
 
+  // If the word without an option is the file of a scenario, it becomes `scenario`.
+  void yield_scenario_file(std::string& scenario);
+
   // Sorts out which of them was given. Gives --impl's word for it; nothing if a folder does not
   // build, which the terminal is told.
   std::optional<std::string> named(const Problem& problem, const CLI::App& app,

@@ -60,15 +60,14 @@ SavedWay read_way(const std::string& file) {
   return way;
 }
 
-const ExplorationText& exploration_of(const Problem& problem, const SavedWay& way) {
+const Exploration& exploration_of(const Problem& problem, const SavedWay& way) {
   if (way.problem != problem.name) {
     throw UsageError(fmt::format("is a path of {0}; replay it with `dsys {0} demo`", way.problem));
   }
-  if (const ExplorationText* const found = find_exploration(problem, way.exploration))
-    return *found;
-  throw UsageError(fmt::format(
-      "{} has no exploration {}; {}", problem.name, in_quotes(way.exploration),
-      right_name(way.exploration, names_of(problem.explorations, &ExplorationText::name))));
+  if (const Exploration* const found = find_exploration(problem, way.exploration)) return *found;
+  throw UsageError(
+      fmt::format("{} has no exploration {}; {}", problem.name, in_quotes(way.exploration),
+                  right_name(way.exploration, names_of(problem.explorations, &Exploration::name))));
 }
 
 Path gone_by(const Cast& cast, const Problem& problem, const SavedWay& way,
@@ -101,7 +100,7 @@ constexpr std::array former_openings{FormerOpening{
 
 // Gives it the opening from which its steps lead farthest.
 void find_opening(const Problem& problem, const Cast& cast, SavedWay& way) {
-  way.opening = exploration_of(problem, way).opening;
+  way.opening = exploration_of(problem, way).opening_text();
   for (const FormerOpening& former : former_openings) {
     if (former.problem != way.problem || former.exploration != way.exploration) continue;
     SavedWay other = way;
@@ -159,7 +158,8 @@ void refuse_if_stuck(const SavedWay& way, const Path& path) {
 }
 
 struct Replayed {
-  ExplorationText exploration;  // with the opening of the file
+  Exploration exploration;  // with the opening of the file
+  std::string bounds;
   Cast cast;
   Path path;
 };
@@ -167,7 +167,7 @@ struct Replayed {
 Replayed replayed_from(const std::string& file, const Problem& problem,
                        const std::optional<Cast>& named) {
   SavedWay way = read_way(file);
-  ExplorationText exploration = exploration_of(problem, way);
+  Exploration exploration = exploration_of(problem, way);
   // A file of somebody else's must not be able to run a command.
   if (!named && is_program(way.implementation)) {
     throw UsageError(
@@ -183,21 +183,26 @@ Replayed replayed_from(const std::string& file, const Problem& problem,
         finder && has_changed_nodes(way) && !renew_steps(problem, *finder, way);
     if (is_outdated && is_own) refuse_outdated(way, "breaks nothing on this way");
   }
-  if (exploration.opening != *way.opening) {  // today's title and bounds are of today's opening
+  std::string bounds = exploration.bounds_text();
+  // Today's title and bounds are of today's opening.
+  if (exploration.opening_text() != *way.opening) {
     exploration.title = "as it began when this way was saved";
-    exploration.bounds = counted(way.steps.size(), "step");
-    exploration.opening = printable(*way.opening);
+    bounds = counted(way.steps.size(), "step");
+    exploration.opening = pieces_between(kept_for_ever(*way.opening), ';');
   }
   Path path = gone_by(cast, problem, way);
   if (is_own) refuse_if_stuck(way, path);
-  return {.exploration = std::move(exploration), .cast = cast, .path = std::move(path)};
+  return {.exploration = std::move(exploration),
+          .bounds = bounds,
+          .cast = cast,
+          .path = std::move(path)};
 }
 
 void print_replayed(const Problem& problem, const Replayed& replayed, Terminal& terminal) {
   const Path& path = replayed.path;
   terminal.line(
       terminal.styled(Style::strong, fmt::format("{}: {}", problem.title, replayed.cast.text())));
-  print_exploration(replayed.exploration, terminal);
+  print_exploration(replayed.exploration, replayed.bounds, terminal);
   terminal.line();
   print_way(path, terminal);
   terminal.line();

@@ -3,6 +3,7 @@
 #include "common/cli/exploration.hpp"
 #include "common/cli/run_words.hpp"
 #include "common/cli/saved_way.hpp"
+#include "common/cli/scenario_file.hpp"
 #include "common/core/error.hpp"
 
 #include <fmt/format.h>
@@ -86,15 +87,16 @@ struct DemoWords {
   DemoWords(const Problem& problem, Words words)
       : app(fmt::format("Runs a scenario of {} and prints its trace.", problem.title)) {
     run.add_to(app, true);
-    app.add_option("--scenario", options.scenario, "which scenario (see --list)")
-        ->type_name("NAME");
+    app.add_option("--scenario", options.scenario,
+                   "which scenario (see --list), or a file with one: `dsys help scenarios`")
+        ->type_name("NAME|FILE");
     app.add_flag("--list", list, "list the scenarios, properties and flaws");
     player.add_to(app, problem);
     engine.add_to(app, problem, words);
     app.add_option("--trace", trace, "story, messages, all, json or none")->type_name("FORM");
     app.add_flag("--lanes", options.lanes, "draw a column for each node");
     app.add_flag("--json", options.json, "one JSON document");
-    if (problem.has_metrics) {
+    if (problem.make_metrics != nullptr) {
       app.add_flag(
              "--metrics", options.metrics,
              "what Prometheus would read; --metrics PORT serves it during a run on the engine")
@@ -144,6 +146,10 @@ int simulated_demo(const Problem& problem, DemoVerb verb, DemoWords& said, Termi
 int live_demo(const Problem& problem, const LiveVerbs& live, DemoWords& said, Terminal& terminal) {
   if (said.list) return live.list(said.engine.options, said.options.json, terminal);
   if (!said.replayed.empty()) refuse_on_engine("replay");
+  const std::string& scenario = said.options.scenario;
+  if (!live.has_scenario(scenario) && names_scenario_file(problem, scenario)) {
+    refuse_on_engine("scenario FILE");
+  }
   for (const auto& [flag, values] : said.own) {
     if (!values.empty()) refuse_on_engine(flag);
   }
@@ -164,12 +170,18 @@ void check_simulated(const Problem& problem, const LiveVerbs* live, std::string_
 
 int run_demo(const Problem& problem, const LiveVerbs* live, DemoVerb verb, const Words& words) {
   DemoWords said(problem, words);
+  said.player.yield_scenario_file(said.options.scenario);
+  const std::string& scenario = said.options.scenario;
   const auto terminal = said.out.empty() ? std::make_unique<Terminal>()
                                          : std::make_unique<Terminal>("--out", said.out);
   if (said.engine.options.are_given()) {
     return finished(*terminal, live_demo(problem, EngineWords::built_in(live), said, *terminal));
   }
-  const std::string& scenario = said.options.scenario;
+  if (names_scenario_file(problem, scenario)) {
+    const Problem with_file = with_scenario_file(problem, scenario);
+    said.options.scenario = one_scenario_named(with_file, scenario).name;
+    return finished(*terminal, simulated_demo(with_file, verb, said, *terminal));
+  }
   check_simulated(problem, live, scenario.empty() ? said.player.place : scenario);
   return finished(*terminal, simulated_demo(problem, verb, said, *terminal));
 }

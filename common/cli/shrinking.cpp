@@ -64,7 +64,7 @@ class Stage {
   }
 
  private:
-  const ScenarioText& scenario() const { return *find_scenario(problem_, breakage_.scenario); }
+  const Scenario& scenario() const { return *find_scenario(problem_, breakage_.scenario); }
 
   check::RunResult run(const Cast& cast, const check::RunOptions& options) const {
     RunRequest request{.scenario = breakage_.scenario, .options = options};
@@ -90,7 +90,8 @@ class Stage {
     check::RunOptions options = breakage_.options;
     if (options.nodes || staging.nodes != scenario().nodes) options.nodes = staging.nodes;
     if (options.length || staging.length != scenario().length) options.length = staging.length;
-    if (options.script || staging.script != scenario().script) options.script = staging.script;
+    const std::vector<std::string> own(scenario().script.begin(), scenario().script.end());
+    if (options.script || staging.script != own) options.script = staging.script;
     options.faults = staging.faults;
     options.absent = staging.absent;
     return options;

@@ -6,6 +6,7 @@
 #include "common/study/grading.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -27,8 +28,8 @@ enum class TraceForm : std::uint8_t { story, messages, all, json, none };
 
 // Who plays the nodes: the reference, a flaw, an alternative, or a program.
 struct Cast {
-  const FlawText* flaw = nullptr;
-  const AlternativeText* alternative = nullptr;
+  const Flaw* flaw = nullptr;
+  const Alternative* alternative = nullptr;
   std::shared_ptr<const bridge::Player> program{};
 
   std::string text() const;  // for a reader: "the reference", "flaw raft.no-persist", "`CMD`"
@@ -38,23 +39,21 @@ struct Cast {
 };
 
 struct Chosen {
-  const ScenarioText* scenario = nullptr;
+  const Scenario* scenario = nullptr;
   Cast cast;
 };
 
-// Both throw UsageError that names the word and what would be right.
-const ScenarioText& scenario_named(const Problem& problem, std::string_view word);
 Cast played_by(const Problem& problem, bridge::Command command);
-// `reference`, `flaw:NAME`, `exec:CMD`, or the name of an alternative.
+// `reference`, `flaw:NAME`, `exec:CMD`, or the name of an alternative; else it throws UsageError.
 Cast implementation_named(const Problem& problem, std::string_view word);
 bool is_program(std::string_view implementation);
-const FlawText& flaw_named(const Problem& problem, std::string_view word);
+const Flaw& flaw_named(const Problem& problem, std::string_view word);
 
 // Stands for a script without steps.
 constexpr std::string_view no_script = "none";
 
 // Throws UsageError if the scenario does not take that many nodes.
-void check_nodes(const ScenarioText& scenario, std::optional<unsigned> nodes);
+void check_nodes(const Scenario& scenario, std::optional<unsigned> nodes);
 
 // The real system that a run is to be played on, in the user's words.
 struct EngineOptions {
@@ -73,7 +72,8 @@ struct DemoOptions {
   bool lanes = false;
   bool metrics = false;  // nothing but these
   bool json = false;
-  std::string engine_json{};  // of a run on an engine: its member of the document, with a comma
+  std::function<Recording(const RunRequest& request)> on_engine{};  // none: in the simulator
+  std::string engine_json{};  // the engine's member of the document, with a comma
 };
 int demo(const Problem& problem, DemoOptions options, Terminal& terminal);
 
@@ -138,12 +138,16 @@ int list_problems(std::span<const PlannedProblem> problems, bool json, Terminal&
 // The words for faults and scripts, and what scripts can wait for.
 int print_faults_help(const Problem& problem, Terminal& terminal);
 
+// The form of a scenario's file, and the words by which it says who takes part in this problem.
+int print_scenarios_help(const Problem& problem, Terminal& terminal);
+int print_cast_help(const Problem& problem, Terminal& terminal);
+
 // What programs exchange with the world.
 int print_protocol(const Problem& problem, bool json, Terminal& terminal);
 
 // The command by which this program plays the reference, or a flaw, as a program of a learner
 // would.
-std::string own_node_command(const Problem& problem, const FlawText* flaw);
+std::string own_node_command(const Problem& problem, const Flaw* flaw);
 
 // Speaks the node protocol on standard input and output.
 int serve_node(const Problem& problem, const std::string& flaw);
@@ -170,6 +174,7 @@ struct GradeOptions {
   bool watch = false;
   std::string junit;  // files to write; empty: none
   std::string gradescope;
+  std::vector<std::string> scenario_files{};  // whose runs are a last stage
 };
 int grade_program(const Problem& problem, const GradeOptions& options, Terminal& terminal);
 

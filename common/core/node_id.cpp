@@ -6,6 +6,12 @@
 
 namespace dsys {
 
+std::vector<NodeId> node_ids(char letter, std::size_t count) {
+  std::vector<NodeId> names;
+  for (std::uint32_t i = 1; i <= count; ++i) names.push_back(node_id(letter, i));
+  return names;
+}
+
 std::string to_string(NodeId node) {
   if (node == NodeId{}) return "-";
   return node_letter(node) + std::to_string(node_number(node));

@@ -5,10 +5,12 @@
 
 #include <fmt/format.h>
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace dsys {
 
@@ -33,6 +35,9 @@ constexpr std::uint32_t node_number(NodeId node) {
 constexpr bool is_under_test(NodeId node) {
   return node_letter(node) == 'n';
 }
+
+// n1, n2, ...
+std::vector<NodeId> node_ids(char letter, std::size_t count);
 
 // "n3"; "-" for NodeId{}, which is nobody.
 std::string to_string(NodeId node);

@@ -20,7 +20,7 @@ std::string right_name(std::string_view word, const std::vector<std::string_view
 [[noreturn]] void refuse_choice(std::string_view option, std::string_view word,
                                 const std::vector<std::string_view>& choices);
 
-// The names for all of these, from a table: names_of(problem.flaws, &FlawText::id).
+// The names for all of these, from a table: names_of(problem.flaws, &Flaw::id).
 template <typename Rows, typename Row>
 std::vector<std::string_view> names_of(const Rows& rows, std::string_view Row::*name) {
   std::vector<std::string_view> names;

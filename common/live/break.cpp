@@ -51,7 +51,7 @@ void print_real_flaws(const Offer& offer, cli::Terminal& terminal) {
 }
 
 // Throws UsageError that says why there is none.
-const check::Exposure& real_exposure(const Offer& offer, const problem::FlawText& flaw,
+const check::Exposure& real_exposure(const Offer& offer, const check::Flaw& flaw,
                                      const std::string& property) {
   for (const auto& [id, exposure] : offer.engine.flaws) {
     if (id != flaw.id) continue;
@@ -74,7 +74,7 @@ const check::Exposure& real_exposure(const Offer& offer, const problem::FlawText
 // One flaw, and then the reference.
 struct Comparison {
   const Offer& offer;
-  const problem::FlawText& flaw;
+  const check::Flaw& flaw;
   const check::Exposure& exposure;
   cli::Terminal& terminal;
 
@@ -141,7 +141,7 @@ struct Comparison {
   }
 
   void print_head(const Opening& opening) const {
-    const problem::ScenarioText& scenario = *find_scenario(offer.problem, exposure.scenario);
+    const sim::Scenario& scenario = *find_scenario(offer.problem, exposure.scenario);
     terminal.paragraph(
         terminal.styled(cli::Style::strong, fmt::format("{}, on {}", flaw.id, offer.text())));
     terminal.paragraph(flaw.story);
@@ -158,7 +158,7 @@ int break_flaw(const Offer& offer, const cli::BreakOptions& options, cli::Termin
     options.json ? terminal.line(real_flaws_json(offer)) : print_real_flaws(offer, terminal);
     return cli::exit_fine;
   }
-  const problem::FlawText& flaw = cli::flaw_named(offer.problem, options.flaw);
+  const check::Flaw& flaw = cli::flaw_named(offer.problem, options.flaw);
   const Comparison comparison{offer, flaw, real_exposure(offer, flaw, options.property), terminal};
   const bool breaks =
       options.json ? comparison.breaks_in_document()

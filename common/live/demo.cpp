@@ -18,7 +18,7 @@ namespace {
 void print_demo_head(const Offer& offer, const cli::Chosen& chosen,
                      const check::RunOptions& options, const Opening& opening,
                      cli::Terminal& terminal) {
-  const problem::ScenarioText& scenario = *chosen.scenario;
+  const sim::Scenario& scenario = *chosen.scenario;
   terminal.paragraph(terminal.styled(cli::Style::strong,
                                      fmt::format("{}: {}", offer.problem.title, scenario.title)));
   terminal.paragraph(fmt::format("Scenario {} ({}), {}, on {}, in real time: up to {}.",
@@ -45,7 +45,8 @@ void print_demo_end(const Offer& offer, const cli::Chosen& chosen, const check::
                     cli::Terminal& terminal) {
   const std::vector<std::string_view>& wanted = chosen.scenario->properties;
   std::vector<std::string> left_out;
-  for (const check::PropertyText& one : offer.problem.properties) {
+  for (const check::Property& property : offer.problem.properties) {
+    const check::PropertyText& one = property.text;
     if (offer.why_not_judged(one.id).empty() ||
         std::count(wanted.begin(), wanted.end(), one.id) == 0)
       continue;
@@ -71,10 +72,11 @@ void print_demo_end(const Offer& offer, const cli::Chosen& chosen, const check::
 int demo_for_programs(const Offer& offer, cli::DemoOptions options, cli::Terminal& terminal) {
   Audience audience;
   if (!options.json) audience.on_time = [&](Time /*now*/) { terminal.flush(); };
-  problem::Problem problem = offer.problem;
-  problem.run = [&](const problem::RunRequest& request) { return run(offer, request, audience); };
+  options.on_engine = [&](const problem::RunRequest& request) {
+    return run(offer, request, audience);
+  };
   options.engine_json = engine_member(offer);
-  return cli::demo(problem, std::move(options), terminal);
+  return cli::demo(offer.problem, std::move(options), terminal);
 }
 
 }  // namespace
@@ -85,7 +87,7 @@ int demo(const Offer& offer, cli::DemoOptions options, cli::Terminal& terminal) 
   }
   if (options.scenario.empty()) options.scenario = offer.problem.default_scenario;
   const cli::Chosen chosen{
-      .scenario = &cli::scenario_named(offer.problem, options.scenario),
+      .scenario = &scenario_named(offer.problem, options.scenario),
       .cast = cli::implementation_named(offer.problem, options.implementation)};
   cli::check_nodes(*chosen.scenario, options.run.nodes);
   problem::RunRequest request{.scenario = std::string(chosen.scenario->name),

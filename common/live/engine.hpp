@@ -7,7 +7,7 @@
 
 #include "common/live/systems.hpp"
 #include "common/net/site.hpp"
-#include "common/problem/parts.hpp"
+#include "common/problem/problem.hpp"
 
 #include <memory>
 #include <optional>
@@ -91,8 +91,7 @@ struct RealScenario {
 };
 
 struct Engine {
-  const problem::Problem& problem;  // which names the system
-  const problem::Parts& parts;
+  const problem::Problem& problem;   // which names the system
   std::vector<unsigned> members{1};  // how many it may have; the first unless the user says
   bool takes_endpoints = false;
 

@@ -31,7 +31,7 @@ void print_set_aside(std::string_view head, const ByReason& all, cli::Terminal& 
 void print_scenarios(const Offer& offer, cli::Terminal& terminal) {
   ByReason aside;
   print_section("Scenarios", terminal);
-  for (const problem::ScenarioText& one : offer.problem.scenarios) {
+  for (const sim::Scenario& one : offer.problem.scenarios) {
     if (const std::string why = offer.why_not_played(one.name); !why.empty()) {
       aside[why].push_back(one.name);
       continue;
@@ -44,7 +44,8 @@ void print_scenarios(const Offer& offer, cli::Terminal& terminal) {
 void print_properties(const Offer& offer, cli::Terminal& terminal) {
   ByReason aside;
   std::vector<std::string> judged;
-  for (const check::PropertyText& one : offer.problem.properties) {
+  for (const check::Property& property : offer.problem.properties) {
+    const check::PropertyText& one = property.text;
     if (const std::string why(offer.why_not_judged(one.id)); !why.empty()) {
       aside[why].push_back(one.id);
     } else if (one.kind == check::PropertyKind::always) {
@@ -58,7 +59,7 @@ void print_properties(const Offer& offer, cli::Terminal& terminal) {
 
 std::string offer_json(const Offer& offer) {
   std::vector<std::string> rows;
-  for (const problem::ScenarioText& one : offer.problem.scenarios) {
+  for (const sim::Scenario& one : offer.problem.scenarios) {
     if (!offer.why_not_played(one.name).empty()) continue;
     rows.push_back(fmt::format(R"({{"id":{},"name":{},"title":{},"length_ns":{}}})",
                                json_quoted(one.id), json_quoted(one.name), json_quoted(one.title),

@@ -67,10 +67,7 @@ std::string endpoints_text(const Setting& setting) {
 }  // namespace
 
 Offer::Offer(const Engine& offered, const cli::EngineOptions& options, std::string_view scenario)
-    : engine(offered),
-      system(system_named(engine.problem.engine)),
-      parts(engine.parts),
-      problem(engine.problem) {
+    : engine(offered), system(system_named(engine.problem.engine)), problem(engine.problem) {
   const std::optional<unsigned> members = members_named(engine, options.engine);
   setting.endpoints = endpoints_named(engine, options);
   if (setting.is_own()) {
@@ -85,14 +82,12 @@ Offer::Offer(const Engine& offered, const cli::EngineOptions& options, std::stri
         static_cast<std::uint16_t>(parse_whole("--metrics", options.metrics_port, 0, UINT16_MAX));
     problem.default_scenario = engine.scraped_scenario;
   }
-  for (const RealScenario& one : engine.scenarios) parts.scenarios.push_back(one.scenario);
-  for (sim::Scenario& one : parts.scenarios) {
+  for (const RealScenario& one : engine.scenarios) problem.scenarios.push_back(one.scenario);
+  for (sim::Scenario& one : problem.scenarios) {
     if (setting.members > 1) one.roles.emplace_back("leader");
     if (engine.fit != nullptr) engine.fit(one, setting);
   }
-  problem::Problem described = problem::describe({.files = problem.files}, parts);
-  problem.scenarios = std::move(described.scenarios);
-  problem.properties = std::move(described.properties);
+  problem::sort_by_id(problem.scenarios);
 }
 
 std::string Offer::why_not_played(std::string_view scenario_or_variant) const {

@@ -35,8 +35,7 @@ class Offer {
   const System& system;
   Setting setting;  // without what each run finds for itself: the installation, and a prefix
   std::optional<std::uint16_t> metrics_port;
-  problem::Parts parts;      // with all scenarios, as they are here
-  problem::Problem problem;  // the same for the command line
+  problem::Problem problem;  // with all scenarios, as they are here
 };
 
 }  // namespace dsys::live

@@ -43,19 +43,19 @@ class LiveRun final : public check::Stage, public Observer {
       : offer_(offer),
         request_(std::move(request)),
         audience_(audience),
-        scenario_(problem::scenario_named(offer.parts, request_.scenario)),
+        scenario_(problem::scenario_named(offer.problem, request_.scenario)),
         setting_(setting_of(offer)),
         site_(std::string(offer.system.title), audience.on_unready),
         venue_(offer.engine.make_venue(site_, setting_, scenario_)) {}
 
   problem::Recording record() {
-    std::vector<std::string_view> judged = judged_by(offer_.parts, scenario_, request_);
+    std::vector<std::string_view> judged = judged_by(offer_.problem, scenario_, request_);
     std::erase_if(judged, [&](std::string_view id) { return !offer_.why_not_judged(id).empty(); });
     trace::Recorder recorder(request_.record);
     std::vector<Observer*> observers{this, &recorder};
     if (request_.observer != nullptr) observers.push_back(request_.observer);
-    if (offer_.parts.make_metrics != nullptr) {
-      metrics_ = offer_.parts.make_metrics();
+    if (offer_.problem.make_metrics != nullptr) {
+      metrics_ = offer_.problem.make_metrics();
       observers.push_back(metrics_.get());
     }
     if (offer_.metrics_port) {
@@ -64,12 +64,12 @@ class LiveRun final : public check::Stage, public Observer {
     }
     request_.options.stage = this;
     request_.options.on_outset = [this](const check::Outset& outset) { opening_.outset = outset; };
-    const Implementation given = implementation_of(offer_.parts, request_);
+    const Implementation given = implementation_of(offer_.problem, request_);
     const Implementation nodes(
         [&](NodeId self, const Value& config) { return venue_->configure(self, config, given); });
-    return {.result = offer_.parts.run(scenario_, nodes,
-                                       problem::properties_named(offer_.parts.properties, judged),
-                                       request_.options, observers),
+    return {.result = offer_.problem.run(
+                scenario_, nodes, problem::properties_named(offer_.problem.properties, judged),
+                request_.options, observers),
             .metrics = metrics_ == nullptr ? "" : metrics_->text(),
             .entries = recorder.take()};
   }

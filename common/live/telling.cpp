@@ -92,7 +92,8 @@ void print_who(const Opening& opening, cli::Terminal& terminal) {
 
 std::string engine_member(const Offer& offer) {
   std::vector<std::string> not_judged;
-  for (const check::PropertyText& one : offer.problem.properties) {
+  for (const check::Property& property : offer.problem.properties) {
+    const check::PropertyText& one = property.text;
     if (!offer.why_not_judged(one.id).empty()) not_judged.emplace_back(one.id);
   }
   std::vector<std::string> endpoints;

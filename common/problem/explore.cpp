@@ -1,9 +1,10 @@
-#include "common/problem/explore.hpp"
-
+// Searches, and paths that a search has found.
 #include "common/bridge/reading.hpp"
 #include "common/bridge/state_node.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
+#include "common/core/suggestion.hpp"
+#include "common/problem/problem.hpp"
 #include "common/search/explorer.hpp"
 #include "common/trace/trace.hpp"
 #include "common/trace/value_text.hpp"
@@ -15,8 +16,10 @@
 #include <cstdint>
 #include <optional>
 #include <sstream>
+#include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace dsys::problem {
 namespace {
@@ -109,24 +112,19 @@ std::size_t likeness(const search::Step& left, const search::Step& right) {
 // The steps of its opening then point into that text.
 search::Exploration opened_by(const std::optional<std::string>& opening,
                               search::Exploration exploration) {
-  if (!opening) return exploration;
-  exploration.opening.clear();
-  const std::string_view text = *opening;
-  for (std::size_t begin = text.find_first_not_of("; "); begin != std::string_view::npos;) {
-    const std::size_t end = text.find(';', begin);
-    exploration.opening.push_back(text.substr(begin, end - begin));
-    begin = text.find_first_not_of("; ", end);
-  }
+  if (opening) exploration.opening = pieces_between(*opening, ';');
   return exploration;
 }
 
 class Expedition {
  public:
-  Expedition(const Parts& parts, const ExploreRequest& request)
-      : protocol_(parts.protocol),
-        exploration_(opened_by(request.opening, named(parts.explorations, request.exploration))),
-        properties_(properties_named(parts.properties, judged(request))),
-        explorer_(exploration_, played_by(parts, request), properties_, request.reductions) {}
+  Expedition(const Problem& problem, const ExploreRequest& request)
+      : protocol_(*problem.all_types),
+        exploration_(opened_by(request.opening,
+                               chosen_row("search", request.exploration, problem.explorations,
+                                          &search::Exploration::name))),
+        properties_(properties_named(problem.properties, judged(request))),
+        explorer_(exploration_, played_by(problem, request), properties_, request.reductions) {}
 
   Explored explore(const ExploreRequest& request) {
     Explored explored{
@@ -207,20 +205,12 @@ class Expedition {
     return ids;
   }
 
-  Implementation played_by(const Parts& parts, const ExploreRequest& request) {
+  Implementation played_by(const Problem& problem, const ExploreRequest& request) {
     if (request.program) {
       return beside_given_parts(
-          parts, bridge::stateful_implementation(request.program, parts.protocol, seats_));
+          problem, bridge::stateful_implementation(request.program, *problem.all_types, seats_));
     }
-    return implementation_of(parts, request.variant.value_or(""));
-  }
-
-  static const search::Exploration& named(const std::vector<search::Exploration>& all,
-                                          std::string_view name) {
-    const auto found =
-        std::find_if(all.begin(), all.end(), [&](const auto& one) { return one.name == name; });
-    DSYS_ASSERT(found != all.end());
-    return *found;
+    return implementation_of(problem, request.variant.value_or(""));
   }
 
   Path tell(const std::vector<std::uint32_t>& labels) {
@@ -263,19 +253,18 @@ class Expedition {
 
 }  // namespace
 
-Explored explore_parts(const Parts& parts, const ExploreRequest& request) {
+Explored Problem::explore(const ExploreRequest& request) const {
   try {
-    return Expedition(parts, request).explore(request);
+    return Expedition(*this, request).explore(request);
   } catch (const NodeFailure& error) {
     return {.failure = check::failure_of(error), .path = {}};
   }
 }
 
-Path retrace_parts(const Parts& parts, ExploreRequest request,
-                   const std::vector<std::string>& steps) {
+Path Problem::retrace(ExploreRequest request, const std::vector<std::string>& steps) const {
   request.reductions.names = false;  // a path has the names that the nodes really have
   try {
-    return Expedition(parts, request).retrace(steps, request);
+    return Expedition(*this, request).retrace(steps, request);
   } catch (const NodeFailure& error) {
     return {.failure = check::failure_of(error)};
   }

@@ -1,8 +1,15 @@
 #include "common/problem/problem.hpp"
 
+#include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
+#include "common/problem/rubric_text.hpp"
+#include "common/problem/scenario_text.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
+#include <utility>
 
 namespace dsys::problem {
 namespace {
@@ -18,7 +25,33 @@ std::string_view after_dot(std::string_view word) {
   return dot == std::string_view::npos ? word : word.substr(dot + 1);
 }
 
+auto place_of(std::string_view id) {
+  const std::size_t dot = std::min(id.find('.'), id.size());
+  return std::tuple(dot, id.substr(0, dot), id.size(), id);
+}
+
 }  // namespace
+
+Problem with_texts(Problem problem) {
+  const auto read = [&](auto reader, std::string_view file) {
+    const std::string_view path = kept_for_ever(fmt::format("problems/{}/{}", problem.name, file));
+    return reader(problem, path, text_of(problem.files, file));
+  };
+  problem.reading = text_of(problem.files, "README.md");
+  Repertory repertory = read(read_scenarios, "scenarios.txt");
+  problem.scenarios = std::move(repertory.scenarios);
+  sort_by_id(problem.scenarios);
+  problem.explorations = std::move(repertory.explorations);
+  problem.rubric = read(read_rubric, "grading.txt");
+  return problem;
+}
+
+void sort_by_id(std::vector<sim::Scenario>& scenarios) {
+  std::sort(scenarios.begin(), scenarios.end(),
+            [](const sim::Scenario& left, const sim::Scenario& right) {
+              return place_of(left.id) < place_of(right.id);
+            });
+}
 
 std::vector<std::string> all_values(const OwnValues& values, std::string_view name) {
   const auto found = values.find(name);
@@ -30,42 +63,60 @@ std::string last_value(const OwnValues& values, std::string_view name, std::stri
   return all.empty() ? std::string(otherwise) : all.back();
 }
 
-const ScenarioText* find_scenario(const Problem& problem, std::string_view word) {
+const sim::Scenario* find_scenario(const Problem& problem, std::string_view word) {
   return find_row(problem.scenarios,
-                  [&](const ScenarioText& one) { return one.name == word || one.id == word; });
+                  [&](const sim::Scenario& one) { return one.name == word || one.id == word; });
 }
 
-const FlawText* find_flaw(const Problem& problem, std::string_view word) {
-  return find_row(problem.flaws,
-                  [&](const FlawText& one) { return one.id == word || after_dot(one.id) == word; });
+const check::Flaw* find_flaw(const Problem& problem, std::string_view word) {
+  return find_row(problem.flaws, [&](const check::Flaw& one) {
+    return one.id == word || after_dot(one.id) == word;
+  });
 }
 
 const OwnVerb* find_own_verb(const Problem& problem, std::string_view name) {
   return find_row(problem.own_verbs, [&](const OwnVerb& one) { return one.name == name; });
 }
 
-const AlternativeText* find_alternative(const Problem& problem, std::string_view name) {
-  return find_row(problem.alternatives,
-                  [&](const AlternativeText& one) { return one.name == name; });
+const Alternative* find_alternative(const Problem& problem, std::string_view name) {
+  return find_row(problem.alternatives, [&](const Alternative& one) { return one.name == name; });
 }
 
-const AlternativeText& alternative_named(const Problem& problem, std::string_view word) {
-  return chosen_row(problem.alternatives_flag, word, problem.alternatives, &AlternativeText::name);
+const sim::Scenario& scenario_named(const Problem& problem, std::string_view word) {
+  const sim::Scenario* const found = find_scenario(problem, word);
+  if (found != nullptr) return *found;
+  throw UsageError(
+      fmt::format("--scenario {}: {} has no such scenario; {}", in_quotes(word), problem.name,
+                  right_name(word, names_of(problem.scenarios, &sim::Scenario::name))));
 }
 
-const ExplorationText* find_exploration(const Problem& problem, std::string_view name) {
+const check::PropertyText& property_named(const Problem& problem, std::string_view id) {
+  if (const check::PropertyText* const found = find_property(problem, id)) return *found;
+  throw UsageError(
+      fmt::format("{}: must be the id of a property, such as {}; `dsys {} list` has all",
+                  in_quotes(id), problem.properties.at(0).text.id, problem.name));
+}
+
+const Alternative& alternative_named(const Problem& problem, std::string_view word) {
+  return chosen_row(problem.alternatives_flag, word, problem.alternatives, &Alternative::name);
+}
+
+const search::Exploration* find_exploration(const Problem& problem, std::string_view name) {
   return find_row(problem.explorations,
-                  [&](const ExplorationText& one) { return one.name == name; });
+                  [&](const search::Exploration& one) { return one.name == name; });
 }
 
 const check::PropertyText* find_property(const Problem& problem, std::string_view id) {
-  return find_row(problem.properties, [&](const check::PropertyText& one) { return one.id == id; });
+  const auto* const found =
+      find_row(problem.properties, [&](const check::Property& one) { return one.text.id == id; });
+  return found == nullptr ? nullptr : &found->text;
 }
 
-std::vector<std::string_view> judged_in(const Problem& problem, const ScenarioText& scenario) {
+std::vector<std::string_view> judged_in(const Problem& problem, const sim::Scenario& scenario) {
   std::vector<std::string_view> judged;
   const std::vector<std::string_view>& own = scenario.properties;
-  for (const check::PropertyText& one : problem.properties) {
+  for (const check::Property& property : problem.properties) {
+    const check::PropertyText& one = property.text;
     const bool is_own = std::find(own.begin(), own.end(), one.id) != own.end();
     if (is_own || one.kind == check::PropertyKind::always) judged.push_back(one.id);
   }

@@ -1,5 +1,4 @@
-// A problem as the command line sees it: what it is called, what it can run, and how to run it.
-// `common/problem/parts.hpp` makes one of these out of the parts.
+// A problem: what it is called, its parts, and how they are run.
 #pragma once
 
 #include "common/bridge/program.hpp"
@@ -8,6 +7,7 @@
 #include "common/check/flaw.hpp"
 #include "common/check/property.hpp"
 #include "common/check/run.hpp"
+#include "common/check/summary.hpp"
 #include "common/core/embedded.hpp"
 #include "common/search/exploration.hpp"
 #include "common/search/outcome.hpp"
@@ -32,45 +32,16 @@ class Terminal;
 
 namespace dsys::problem {
 
-struct ScenarioText {
-  std::string_view id;
-  std::string_view name;
-  std::string_view title;
-  std::string_view look_for;
-  unsigned nodes = 0;
-  unsigned nodes_min = 0;
-  unsigned nodes_max = 0;
-  Duration length{};
-  std::vector<std::string> script;
-  std::string network;
-  std::vector<std::string_view> properties;  // ids of what is judged here
-  std::vector<std::string_view> roles;       // that its faults may name, such as leader
-};
-
-struct FlawText {
-  std::string_view id;
-  std::string_view story;
-  std::vector<check::Exposure> exposures;
-  std::string_view exploration;  // whose search finds it; empty: none
-  std::string_view part{};       // what is flawed, such as "the store"; empty: nodes under test
-};
-
-struct ExplorationText {
-  std::string_view name;
-  std::string_view title;
-  unsigned nodes = 0;
-  std::vector<std::string_view> properties;
-  std::string bounds;         // what may happen how often
-  std::string opening;        // what happened before; may be empty
-  bool is_symmetric = false;  // some nodes are declared to play the same part
-};
+struct Casting;
 
 // Another way to do the same, such as a saga in place of two-phase commit. An option of the
 // problem's own names it, for each verb that runs something.
-struct AlternativeText {
-  std::string_view name;      // 3pc
-  std::string_view title;     // three-phase commit
-  std::string_view scenario;  // that shows it best
+struct Alternative {
+  std::string_view name;                   // 3pc
+  std::string_view title;                  // three-phase commit
+  std::string_view scenario;               // that shows it best
+  std::vector<std::string_view> promises;  // ids of properties: the others are not judged
+  Implementation nodes;
 };
 
 struct RunRequest {
@@ -90,6 +61,7 @@ struct Recording {
   std::string fate;     // how it ended, in a few words; empty: the problem has none for that
   std::string metrics;  // in Prometheus' text format; empty: the problem has none
   std::vector<trace::Entry> entries;
+  std::string answer{};  // to what the scenario says to watch; empty: it has none
 };
 
 struct ExploreRequest {
@@ -103,7 +75,7 @@ struct ExploreRequest {
   // The path is of nodes that have changed since: a step may have other values in its fields, and
   // the last may have become a few.
   bool takes_alike = false;
-  std::optional<std::string> opening{};  // as in ExplorationText, in place of the exploration's own
+  std::optional<std::string> opening{};  // as text, in place of the exploration's own
   std::function<void(const search::SearchCounts&)> progress{};
 };
 
@@ -155,7 +127,6 @@ struct Problem {
   std::string_view title;                  // Raft consensus
   std::string_view question;               // as an interviewer says it, in one line
   std::span<const EmbeddedFile> files;     // its texts, by path
-  std::string_view reading;                // README.md: the study reading, Markdown
   std::vector<std::string> configuration;  // what the task must say: one line each
   std::string_view default_scenario;
   std::string_view role;      // what a learner's program plays: "server"
@@ -166,39 +137,77 @@ struct Problem {
   // only others use. Not given, it is the whole protocol.
   std::vector<bridge::TypeGroup> (*protocol)() = nullptr;
   const ProtocolTypes* all_types = nullptr;  // also of what only others exchange
-  bool has_metrics = false;                  // for `demo --metrics`
+  const Casting* casting = nullptr;
+  std::vector<check::Property> properties;
+  Implementation reference;
+  std::vector<check::Flaw> flaws;
+  std::vector<Alternative> alternatives{};
+  check::MarkOperation mark_operation = nullptr;
+  std::unique_ptr<check::Summary> (*make_fate)() = nullptr;  // if a run can be told in a few words
+  std::unique_ptr<check::Summary> (*make_metrics)() = nullptr;  // as Prometheus reads them
   bool demo_is_a_run = false;  // `own_demo` is for the name alone; the verb runs a scenario
-  std::vector<ScenarioText> scenarios;
-  std::vector<FlawText> flaws;
-  std::vector<AlternativeText> alternatives;
-  std::vector<ExplorationText> explorations;
-  std::vector<check::PropertyText> properties;
-  study::Rubric rubric;
-  std::function<Recording(const RunRequest& request)> run;
-  std::function<Explored(const ExploreRequest& request)> explore;
-  // Takes the steps of a path, each as JSON, with the nodes of the request.
-  std::function<Path(const ExploreRequest& request, const std::vector<std::string>& steps)> retrace;
-  // Speaks the node protocol for the reference, or for a flaw, until the input ends.
-  std::function<void(const FlawText* flaw, std::istream& input, std::ostream& output)> serve;
   // A demo that is no run of nodes, such as the picture of a hash ring: shown when no scenario is
   // named.
-  std::optional<OwnVerb> own_demo;
-  std::vector<OwnVerb> own_verbs;
+  std::optional<OwnVerb> own_demo{};
+  std::vector<OwnVerb> own_verbs{};
+
+  // --- What `with_texts` reads ---
+  std::string_view reading{};  // README.md: the study reading, Markdown
+  std::vector<sim::Scenario> scenarios{};
+  std::vector<search::Exploration> explorations{};
+  study::Rubric rubric{};
+
+  Recording run(const RunRequest& request) const;
+  check::RunResult run(const sim::Scenario& scenario, const Implementation& nodes,
+                       const std::vector<check::Property>& judged, const check::RunOptions& options,
+                       const std::vector<Observer*>& observers = {}) const {
+    return check::run(*all_types, scenario, nodes, judged, options, observers);
+  }
+  Explored explore(const ExploreRequest& request) const;
+  // Takes the steps of a path, each as JSON, as far as it is possible.
+  Path retrace(ExploreRequest request, const std::vector<std::string>& steps) const;
+  // Speaks the node protocol for the reference, or for a flaw, until the input ends.
+  void serve(const check::Flaw* flaw, std::istream& input, std::ostream& output) const;
 };
 
+// With its reading, scenarios.txt and grading.txt. Throws UsageError that names a wrong line.
+Problem with_texts(Problem problem);
+
+// RF-SC5.10 is behind RF-SC5.9, and both are behind RF-SC5.
+void sort_by_id(std::vector<sim::Scenario>& scenarios);
+
 // By name or id (figure-8, RF-SC3); null if there is none.
-const ScenarioText* find_scenario(const Problem& problem, std::string_view word);
+const sim::Scenario* find_scenario(const Problem& problem, std::string_view word);
 // With or without the problem's name in front (commit-old-term, raft.commit-old-term).
-const FlawText* find_flaw(const Problem& problem, std::string_view word);
+const check::Flaw* find_flaw(const Problem& problem, std::string_view word);
 const OwnVerb* find_own_verb(const Problem& problem, std::string_view name);
-const AlternativeText* find_alternative(const Problem& problem, std::string_view name);
-// Throws UsageError that says which there are.
-const AlternativeText& alternative_named(const Problem& problem, std::string_view word);
-const ExplorationText* find_exploration(const Problem& problem, std::string_view name);
+const Alternative* find_alternative(const Problem& problem, std::string_view name);
+const search::Exploration* find_exploration(const Problem& problem, std::string_view name);
 const check::PropertyText* find_property(const Problem& problem, std::string_view id);
+
+// Each throws UsageError that says what would be right.
+const sim::Scenario& scenario_named(const Problem& problem, std::string_view word);
+const Alternative& alternative_named(const Problem& problem, std::string_view word);
+const check::PropertyText& property_named(const Problem& problem, std::string_view id);
+
+// There must be one for each id.
+std::vector<check::Property> properties_named(const std::vector<check::Property>& all,
+                                              const std::vector<std::string_view>& ids);
+
+// Of a flaw or an alternative; the reference's if the name is empty.
+Implementation implementation_of(const Problem& problem, std::string_view variant);
+
+// A program plays the nodes under test. What a problem gives beside them, such as a store, stays
+// the reference's.
+Implementation beside_given_parts(const Problem& problem, const Implementation& program);
+
+// Who plays in the run that is asked for, and the ids of what is judged in it.
+Implementation implementation_of(const Problem& problem, const RunRequest& request);
+std::vector<std::string_view> judged_by(const Problem& problem, const sim::Scenario& scenario,
+                                        const RunRequest& request);
 
 // What is judged in a run of this scenario whatever goes wrong in it: what it is about, and all
 // that must always hold. In the problem's order.
-std::vector<std::string_view> judged_in(const Problem& problem, const ScenarioText& scenario);
+std::vector<std::string_view> judged_in(const Problem& problem, const sim::Scenario& scenario);
 
 }  // namespace dsys::problem

@@ -5,6 +5,7 @@
 #include "common/sim/scenario.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -29,6 +30,7 @@ struct FaultBounds {
   unsigned duplicates = 0;    // messages that arrive and stay under way
   unsigned waits = 0;         // a long time passes for one node, and nothing reaches it
 };
+DSYS_DESCRIBE(FaultBounds, crashes, power_losses, losses, duplicates, waits)
 
 // Taken before the search begins, so that it starts from there and not from nothing.
 //   "fire n1 ElectionTimeout", "crash n1", "power-loss n1", "restart n1", "wait n1"
@@ -55,8 +57,7 @@ struct Exploration {
   std::string_view name;   // elections
   std::string_view title;  // one line: what is tried
   unsigned nodes = 3;
-  std::vector<sim::Participant> (*cast)(const Implementation& implementation,
-                                        unsigned nodes) = nullptr;
+  sim::MakeCast cast{};
   std::vector<std::string_view> properties;  // ids of what is judged: `always` only
   std::vector<TimerBound> timers;            // at most 8 types
   FaultBounds faults;
@@ -67,10 +68,11 @@ struct Exploration {
   // names is the same again. That they do is seen in the search: where it is not so, it goes on
   // without. A node must not heed the order in which it lists them all.
   std::vector<NodeId> symmetric{};
-};
+  std::shared_ptr<const sim::Paragraph> source{};  // null: it is made by code
 
-// What may happen how often: "2 ElectionTimeout at any moment, 1 crash; 12 steps".
-std::string bounds_text(const std::vector<TimerBound>& timers, const FaultBounds& faults,
-                        std::uint32_t depth, const std::vector<NodeId>& symmetric);
+  // What may happen how often: "2 ElectionTimeout at any moment, 1 crash; 12 steps".
+  std::string bounds_text() const;
+  std::string opening_text() const;  // its steps, with ; between them
+};
 
 }  // namespace dsys::search

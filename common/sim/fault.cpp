@@ -72,7 +72,7 @@ std::string join(std::span<const std::string> words, std::string_view separator)
 // The words of one step, taken from the front; every complaint names the whole step.
 class Reader {
  public:
-  explicit Reader(std::string_view text) : text_(text) {
+  Reader(std::string_view what, std::string_view text) : what_(what), text_(text) {
     for (std::string& word : split_at(text, ' ')) {
       if (!word.empty()) words_.push_back(std::move(word));
     }
@@ -95,10 +95,11 @@ class Reader {
   }
 
   [[noreturn]] void fail(const std::string& complaint) const {
-    throw UsageError(fmt::format("fault {}: {}", in_quotes(text_), complaint));
+    throw UsageError(fmt::format("{} {}: {}", what_, in_quotes(text_), complaint));
   }
 
  private:
+  std::string_view what_;
   std::string text_;
   std::deque<std::string> words_;
 };
@@ -369,8 +370,8 @@ bool contains(const std::vector<std::string>& words, const std::string& word) {
 // Complains of the first word that the world does not know.
 class WordCheck {
  public:
-  WordCheck(const Step& step, const Vocabulary& vocabulary)
-      : fault_(step.fault), vocabulary_(vocabulary) {}
+  WordCheck(std::string_view step, const Vocabulary& vocabulary)
+      : step_(step), vocabulary_(vocabulary) {}
 
   void node(const std::string& word) const {
     if (word.empty() || word == "*" || contains(vocabulary_.nodes, word) ||
@@ -400,11 +401,12 @@ class WordCheck {
  private:
   [[noreturn]] void refuse(const std::string& word, std::string_view what,
                            const std::vector<std::string>& known) const {
-    throw UsageError(fmt::format("fault {}: there is no {} {}; {}", in_quotes(fault_.text), what,
-                                 in_quotes(word), right_name(word, {known.begin(), known.end()})));
+    const std::string where = step_.empty() ? "" : fmt::format("fault {}: ", in_quotes(step_));
+    throw UsageError(fmt::format("{}there is no {} {}; {}", where, what, in_quotes(word),
+                                 right_name(word, {known.begin(), known.end()})));
   }
 
-  const Fault& fault_;
+  std::string_view step_;
   const Vocabulary& vocabulary_;
 };
 
@@ -433,7 +435,7 @@ std::vector<FaultText> fault_texts() {
 }
 
 Step parse_step(std::string_view text) {
-  Reader reader(text);
+  Reader reader("fault", text);
   Step step;
   step.trigger = read_trigger(reader);
   step.fault = read_fault(reader);
@@ -441,8 +443,22 @@ Step parse_step(std::string_view text) {
   return step;
 }
 
+Pattern parse_pattern(std::string_view text) {
+  Reader reader("event", text);
+  Pattern pattern = read_pattern(reader);
+  if (!reader.empty()) {
+    reader.fail(fmt::format("{} is too much; the form is: n2 sends TYPE to n3 FIELD>=3",
+                            in_quotes(reader.rest())));
+  }
+  return pattern;
+}
+
+void check_words(const Pattern& pattern, const Vocabulary& vocabulary) {
+  check_pattern(WordCheck({}, vocabulary), pattern, vocabulary);
+}
+
 void check_words(const Step& step, const Vocabulary& vocabulary) {
-  const WordCheck check(step, vocabulary);
+  const WordCheck check(step.fault.text, vocabulary);
   const Fault& fault = step.fault;
   if (step.trigger.kind == Trigger::Kind::when) {
     check_pattern(check, step.trigger.pattern, vocabulary);

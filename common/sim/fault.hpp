@@ -121,6 +121,7 @@ std::vector<FaultText> fault_texts();
 
 // Throws UsageError with one line that says what would be right.
 Step parse_step(std::string_view text);
+Pattern parse_pattern(std::string_view text);
 
 // What a world offers to faults: names that a step may use. A step that names anything else is
 // refused before the run, with UsageError.
@@ -136,6 +137,7 @@ struct Vocabulary {
 };
 
 void check_words(const Step& step, const Vocabulary& vocabulary);
+void check_words(const Pattern& pattern, const Vocabulary& vocabulary);
 
 // Kinds of faults that `random` may draw.
 std::span<const std::string_view> drawable_kinds();

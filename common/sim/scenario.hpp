@@ -2,10 +2,13 @@
 #pragma once
 
 #include "common/core/node.hpp"
+#include "common/core/statements.hpp"
 #include "common/sim/fault.hpp"
 #include "common/sim/network.hpp"
 #include "common/sim/world.hpp"
 
+#include <functional>
+#include <memory>
 #include <string_view>
 #include <vector>
 
@@ -16,6 +19,12 @@ struct Participant {
   NodeFactory factory;
   bool is_scripted = false;  // it plays a fixed game: no fault is drawn for it
 };
+
+using Cast = std::vector<Participant>;
+using MakeCast = std::function<Cast(const Implementation& players, unsigned nodes)>;
+
+// The lines of a text that say a scenario or a search: its head, and all below it.
+using Paragraph = std::vector<Statement>;
 
 struct Scenario {
   std::string_view id;        // RF-SC3
@@ -33,10 +42,17 @@ struct Scenario {
   bool clients_connect = false;
   std::vector<std::string_view> script;      // see common/sim/fault.hpp
   std::vector<std::string_view> properties;  // ids of what is judged here
-  std::vector<Participant> (*cast)(const Implementation& implementation, unsigned nodes) = nullptr;
+  MakeCast cast{};
   // Names for parts that faults may use, such as `leader`, and who plays them now.
   std::vector<std::string_view> roles{};
   RoleTracker track_roles = nullptr;
+  std::string_view answer{};  // to what a reader should watch: see common/check/answer.hpp
+  std::shared_ptr<const Paragraph> source{};  // null: it is made by code
+
+  // --- If a user has written it ---
+  std::string_view file{};
+  unsigned points = 10;     // that it adds to a grade
+  std::string_view hint{};  // for whoever loses them
 };
 
 }  // namespace dsys::sim

@@ -1,7 +1,11 @@
 #include "common/sim/script.hpp"
 
+#include "common/trace/value_text.hpp"
+
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
+#include <string>
 
 namespace dsys::sim {
 namespace {
@@ -11,8 +15,6 @@ std::int64_t number(const std::string& digits) {
   std::from_chars(digits.data(), digits.data() + digits.size(), out);
   return out;
 }
-
-}  // namespace
 
 bool holds(const Condition& condition, const std::string& field) {
   switch (condition.comparison) {
@@ -24,6 +26,26 @@ bool holds(const Condition& condition, const std::string& field) {
       return number(field) <= number(condition.value);
   }
   return false;
+}
+
+}  // namespace
+
+const AnyValue* content_of(const Event& event) {
+  for (const AnyValue* const value : {event.message, event.timer, event.record, event.output}) {
+    if (value != nullptr) return value;
+  }
+  return nullptr;
+}
+
+bool has_content(const Event& event, const Pattern& pattern) {
+  if (pattern.type.empty()) return true;
+  const AnyValue* const value = content_of(event);
+  if (value == nullptr || value->type_name() != pattern.type) return false;
+  return std::all_of(pattern.conditions.begin(), pattern.conditions.end(),
+                     [&](const Condition& one) {
+                       const auto field = field_text(value->value(), one.field);
+                       return field && holds(one, *field);
+                     });
 }
 
 }  // namespace dsys::sim

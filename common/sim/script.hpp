@@ -4,7 +4,6 @@
 #include "common/sim/fault.hpp"
 
 #include <cstddef>
-#include <string>
 #include <vector>
 
 namespace dsys::sim {
@@ -17,7 +16,10 @@ struct Script {
   bool awaits_time = false;
 };
 
-// Whether a field, told as text, is as the condition says.
-bool holds(const Condition& condition, const std::string& field);
+// The message, timer, record or output of an event; null if it has none.
+const AnyValue* content_of(const Event& event);
+
+// Whether that has the pattern's type, and fields as it says.
+bool has_content(const Event& event, const Pattern& pattern);
 
 }  // namespace dsys::sim

@@ -74,6 +74,7 @@ class World {
 
   // The steps are taken one after the other; several scripts run side by side.
   void add_script(std::vector<Step> steps) { scripts_.push_back({std::move(steps)}); }
+  std::size_t steps_taken(std::size_t script) const { return scripts_.at(script).next; }
 
   void start();
 

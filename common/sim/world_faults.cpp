@@ -63,17 +63,8 @@ void World::trigger_scripts(const Event& event) {
 
 bool World::matches(const Pattern& pattern, const Event& event) const {
   if (event.kind != pattern.kind) return false;
-  if (!names(pattern.node, event.node) || !names(pattern.peer, event.peer)) return false;
-  const auto content_matches = [&](const AnyValue* value) {
-    return value != nullptr && value->type_name() == pattern.type &&
-           std::all_of(pattern.conditions.begin(), pattern.conditions.end(),
-                       [&](const Condition& one) {
-                         const auto field = field_text(value->value(), one.field);
-                         return field && holds(one, *field);
-                       });
-  };
-  return pattern.type.empty() || content_matches(event.message) || content_matches(event.timer) ||
-         content_matches(event.record) || content_matches(event.output);
+  return names(pattern.node, event.node) && names(pattern.peer, event.peer) &&
+         has_content(event, pattern);
 }
 
 bool World::names(const std::string& word, NodeId node) const {

@@ -415,6 +415,7 @@ Grade grade(const Rubric& rubric, const GradingOptions& options) {
 }
 
 std::string_view hint_of(const Rubric& rubric, const Group& group, const Loss& loss) {
+  if (group.has_own_words && loss.kind != Loss::Kind::failed) return group.hint;
   switch (loss.kind) {
     case Loss::Kind::broken: {
       const auto found =

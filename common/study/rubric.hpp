@@ -37,6 +37,7 @@ struct Group {
   std::string_view hint;         // what it asks
   std::string_view second_hint;  // what to do
   std::string_view section;      // of the study reading: the start of its head
+  bool has_own_words = false;    // its hint is given in place of the broken property's
 };
 
 // From easy to hard; a ladder for the learner.

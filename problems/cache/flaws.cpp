@@ -285,17 +285,21 @@ std::vector<problem::Alternative> alternatives() {
   const std::vector<std::string_view> behind{"CA-S3", "CA-L4", "CA-W6"};
   std::vector<std::string_view> through{"CA-S7"};
   through.insert(through.end(), behind.begin(), behind.end());
-  return {
-      {.text = {"aside", "into the database, and then the cache is told to forget the row",
-                "writes"},
-       .promises = through,
-       .nodes = reference()},
-      {.text = {"through", "the cache writes into the database, and keeps the row", "writes"},
-       .promises = through,
-       .nodes = check::implementation_of(writing_node_of<false>, reference_rules)},
-      {.text = {"behind", "the cache confirms a write at once, and passes it on later", "writes"},
-       .promises = behind,
-       .nodes = check::implementation_of(writing_node_of<true>, reference_rules)}};
+  return {{.name = "aside",
+           .title = "into the database, and then the cache is told to forget the row",
+           .scenario = "writes",
+           .promises = through,
+           .nodes = reference()},
+          {.name = "through",
+           .title = "the cache writes into the database, and keeps the row",
+           .scenario = "writes",
+           .promises = through,
+           .nodes = check::implementation_of(writing_node_of<false>, reference_rules)},
+          {.name = "behind",
+           .title = "the cache confirms a write at once, and passes it on later",
+           .scenario = "writes",
+           .promises = behind,
+           .nodes = check::implementation_of(writing_node_of<true>, reference_rules)}};
 }
 
 std::vector<Flaw> flaws() {

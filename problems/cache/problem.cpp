@@ -19,21 +19,8 @@ check::OperationMark mark_operation(const Event& event) {
 
 }  // namespace
 
-const problem::Parts& parts() {
-  static const problem::Parts all{.protocol = types_of<CacheProtocol>(),
-                                  .scenarios = scenarios(),
-                                  .properties = properties(),
-                                  .flaws = flaws(),
-                                  .explorations = explorations(),
-                                  .reference = reference(),
-                                  .alternatives = alternatives(),
-                                  .mark_operation = mark_operation,
-                                  .make_metrics = make_metrics};
-  return all;
-}
-
 const problem::Problem& problem() {
-  static const problem::Problem described = problem::describe(
+  static const problem::Problem whole = problem::with_texts(
       {.name = "cache",
        .title = "Distributed cache",
        .question = "Design a cache in front of a database: two clients update the same row, the "
@@ -53,10 +40,16 @@ const problem::Problem& problem() {
        .alternatives_flag = "--writes",
        .protocol = bridge::types_of_protocol<CacheProtocol, NextRequest, NextList, Reminder,
                                              LoadEnd, LogInterval, Given, Committed>,
-       .rubric = rubric(),
-       .own_verbs = {simulate_verb(), trace_verb(), writes_verb()}},
-      parts());
-  return described;
+       .all_types = &types_of<CacheProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .alternatives = alternatives(),
+       .mark_operation = mark_operation,
+       .make_metrics = make_metrics,
+       .own_verbs = {simulate_verb(), trace_verb(), writes_verb()}});
+  return whole;
 }
 
 }  // namespace dsys::cache

@@ -4,19 +4,8 @@
 
 namespace dsys::cap {
 
-const problem::Parts& parts() {
-  static const problem::Parts all{.protocol = types_of<StoreProtocol>(),
-                                  .scenarios = scenarios(),
-                                  .properties = properties(),
-                                  .flaws = flaws(),
-                                  .explorations = explorations(),
-                                  .reference = reference(),
-                                  .mark_operation = check::between<Requested, Answered>};
-  return all;
-}
-
 const problem::Problem& problem() {
-  static const problem::Problem described = problem::describe(
+  static const problem::Problem whole = problem::with_texts(
       {.name = "cap",
        .title = "CAP: consistency or availability",
        .question =
@@ -32,10 +21,14 @@ const problem::Problem& problem() {
        // A replica's: what clients set and emit is left out.
        .protocol = bridge::types_of_protocol<StoreProtocol, NextRequest, GiveUp, Connected,
                                              Requested, Answered>,
-       .rubric = rubric(),
-       .own_demo = sides_demo()},
-      parts());
-  return described;
+       .all_types = &types_of<StoreProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .mark_operation = check::between<Requested, Answered>,
+       .own_demo = sides_demo()});
+  return whole;
 }
 
 }  // namespace dsys::cap

@@ -26,18 +26,8 @@ check::OperationMark mark_operation(const Event& event) {
 
 }  // namespace
 
-const problem::Parts& parts() {
-  static const problem::Parts all{.protocol = types_of<RingProtocol>(),
-                                  .scenarios = scenarios(),
-                                  .properties = properties(),
-                                  .flaws = flaws(),
-                                  .reference = reference(),
-                                  .mark_operation = mark_operation};
-  return all;
-}
-
 const problem::Problem& problem() {
-  static const problem::Problem described = problem::describe(
+  static const problem::Problem whole = problem::with_texts(
       {.name = "hashring",
        .title = "Consistent hash ring",
        .question = "Explain consistent hashing and implement a ring: add a node, remove a node, "
@@ -51,10 +41,14 @@ const problem::Problem& problem() {
        // A node's: timers and outputs of those who ask are left out.
        .protocol =
            bridge::types_of_protocol<RingProtocol, NextQuestion, AnswerTimeout, Given, Finished>,
-       .rubric = rubric(),
-       .own_demo = problem::OwnVerb{.options = exhibit_options(), .show = show_exhibit}},
-      parts());
-  return described;
+       .all_types = &types_of<RingProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .mark_operation = mark_operation,
+       .own_demo = problem::OwnVerb{.options = exhibit_options(), .show = show_exhibit}});
+  return whole;
 }
 
 }  // namespace dsys::hashring

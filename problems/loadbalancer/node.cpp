@@ -180,7 +180,7 @@ std::vector<Listed> Balancer::listed() const {
 std::optional<NodeId> Balancer::pick(BalancerContext& context, std::span<const NodeId> tried) {
   if (config.policy != Policy::round_robin) return pick_by_load(context, tried);
   std::optional<NodeId> next = rules->take_turn(round, turn);
-  for (std::size_t i = 1; i < round.size() && !rules->is_worth_a_try(tried, *next); ++i) {
+  for (std::size_t i = 1; i < round.size() && next && !rules->is_worth_a_try(tried, *next); ++i) {
     next = rules->take_turn(round, turn);
   }
   return next;

@@ -17,18 +17,8 @@ check::OperationMark mark_operation(const Event& event) {
 
 }  // namespace
 
-const problem::Parts& parts() {
-  static const problem::Parts all{.protocol = types_of<BalancerProtocol>(),
-                                  .scenarios = scenarios(),
-                                  .properties = properties(),
-                                  .flaws = flaws(),
-                                  .reference = reference(),
-                                  .mark_operation = mark_operation};
-  return all;
-}
-
 const problem::Problem& problem() {
-  static const problem::Problem described = problem::describe(
+  static const problem::Problem whole = problem::with_texts(
       {.name = "loadbalancer",
        .title = "Load balancing",
        .question = "Implement a load balancer: callers overlap, a backend dies, and another is "
@@ -45,10 +35,14 @@ const problem::Problem& problem() {
        // A balancer's: timers and outputs of those around it are left out.
        .protocol = bridge::types_of_protocol<BalancerProtocol, NextRequest, ServiceEnd, NextList,
                                              Reminder, Tally, Given>,
-       .rubric = rubric(),
-       .own_demo = exhibit_demo()},
-      parts());
-  return described;
+       .all_types = &types_of<BalancerProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .mark_operation = mark_operation,
+       .own_demo = exhibit_demo()});
+  return whole;
 }
 
 }  // namespace dsys::loadbalancer

@@ -2,19 +2,8 @@
 
 namespace dsys::lock {
 
-const problem::Parts& parts() {
-  static const problem::Parts all{.protocol = types_of<LockProtocol>(),
-                                  .scenarios = scenarios(),
-                                  .properties = properties(),
-                                  .flaws = flaws(),
-                                  .explorations = explorations(),
-                                  .reference = reference(),
-                                  .mark_operation = check::between<Requested, Released>};
-  return all;
-}
-
 const problem::Problem& problem() {
-  static const problem::Problem described = problem::describe(
+  static const problem::Problem whole = problem::with_texts(
       {.name = "lock",
        .title = "Distributed lock on etcd",
        .question = "Explain what a distributed lock is and implement one on etcd: two workers must "
@@ -34,9 +23,13 @@ const problem::Problem& problem() {
                                      StoredRemoval, StoredLease, StoredCompaction, StoredCounter,
                                      LeaseGranted, LeaseEnded, KeyCreated, KeyMoved, KeyRemoved,
                                      Served, Refused, Task>,
-       .rubric = rubric()},
-      parts());
-  return described;
+       .all_types = &types_of<LockProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .mark_operation = check::between<Requested, Released>});
+  return whole;
 }
 
 }  // namespace dsys::lock

@@ -17,20 +17,8 @@ check::OperationMark mark_operation(const Event& event) {
 
 }  // namespace
 
-const problem::Parts& parts() {
-  static const problem::Parts all{.protocol = types_of<QueueProtocol>(),
-                                  .scenarios = scenarios(),
-                                  .properties = properties(),
-                                  .flaws = flaws(),
-                                  .explorations = explorations(),
-                                  .reference = reference(),
-                                  .alternatives = alternatives(),
-                                  .mark_operation = mark_operation};
-  return all;
-}
-
 const problem::Problem& problem() {
-  static const problem::Problem described = problem::describe(
+  static const problem::Problem whole = problem::with_texts(
       {.name = "queue",
        .title = "Distributed queue",
        .question = "Several workers share a queue, and no message may be lost: what happens when a "
@@ -52,10 +40,15 @@ const problem::Problem& problem() {
            Initialised, ReadNext, Next, WriteResult, ResultWritten, EndTransaction,
            TransactionEnded, ReadResults, Results, Given, StateChanged, OffsetCommitted, Processed,
            LaidAside, Done, RowWritten, ResultSeen>,
-       .rubric = rubric(),
-       .own_verbs = {delivery_verb(), retention_verb()}},
-      parts());
-  return described;
+       .all_types = &types_of<QueueProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .alternatives = alternatives(),
+       .mark_operation = mark_operation,
+       .own_verbs = {delivery_verb(), retention_verb()}});
+  return whole;
 }
 
 }  // namespace dsys::queue

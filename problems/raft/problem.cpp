@@ -2,19 +2,8 @@
 
 namespace dsys::raft {
 
-const problem::Parts& parts() {
-  static const problem::Parts all{.protocol = types_of<RaftProtocol>(),
-                                  .scenarios = scenarios(),
-                                  .properties = properties(),
-                                  .flaws = flaws(),
-                                  .explorations = explorations(),
-                                  .reference = reference(),
-                                  .mark_operation = check::between<Invoked, Completed>};
-  return all;
-}
-
 const problem::Problem& problem() {
-  static const problem::Problem described = problem::describe(
+  static const problem::Problem whole = problem::with_texts(
       {.name = "raft",
        .title = "Raft consensus",
        .question = "Explain Raft and implement it: leader election, log replication, commitment, "
@@ -28,9 +17,13 @@ const problem::Problem& problem() {
        // A server's: timers and outputs of clients are left out.
        .protocol = bridge::types_of_protocol<RaftProtocol, NextOperation, RequestTimeout, Invoked,
                                              Completed>,
-       .rubric = rubric()},
-      parts());
-  return described;
+       .all_types = &types_of<RaftProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .mark_operation = check::between<Invoked, Completed>});
+  return whole;
 }
 
 }  // namespace dsys::raft

@@ -18,20 +18,8 @@ check::OperationMark mark_operation(const Event& event) {
 
 }  // namespace
 
-const problem::Parts& parts() {
-  static const problem::Parts all{.protocol = types_of<ServiceProtocol>(),
-                                  .scenarios = scenarios(),
-                                  .properties = properties(),
-                                  .flaws = flaws(),
-                                  .explorations = explorations(),
-                                  .reference = reference(),
-                                  .mark_operation = mark_operation,
-                                  .make_metrics = make_metrics};
-  return all;
-}
-
 const problem::Problem& problem() {
-  static const problem::Problem described = problem::describe(
+  static const problem::Problem whole = problem::with_texts(
       {.name = "service",
        .title = "Service framework",
        .question = "Design a service framework: registration, discovery, load balancing, calls, "
@@ -49,12 +37,17 @@ const problem::Problem& problem() {
        .protocol = bridge::types_of_protocol<ServiceProtocol, Booking, PhaseEnd, RenewInterval,
                                              WorkEnd, NextQuestion, Stop, Hang, Slow, Recover,
                                              Tally, Given, Charged>,
+       .all_types = &types_of<ServiceProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .mark_operation = mark_operation,
+       .make_metrics = make_metrics,
        .demo_is_a_run = true,
-       .rubric = rubric(),
        .own_demo = storm_demo(),
-       .own_verbs = {grpc_verb()}},
-      parts());
-  return described;
+       .own_verbs = {grpc_verb()}});
+  return whole;
 }
 
 }  // namespace dsys::service

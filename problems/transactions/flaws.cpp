@@ -370,14 +370,24 @@ std::vector<problem::Alternative> alternatives() {
                                              "TX-S13", "TX-S14", "TX-L1", "TX-W1", "TX-W2"};
   const std::vector<std::string_view> in_the_end{"SG-S1",  "SG-S2", "SG-S3", "SG-S5", "TX-S12",
                                                  "TX-S13", "TX-L1", "TX-W1", "TX-W2"};
-  return {{.text = {"2pc", "two-phase commit", "tour"}, .promises = atomic, .nodes = reference()},
-          {.text = {"3pc", "three-phase commit", "blocking"},
+  return {{.name = "2pc",
+           .title = "two-phase commit",
+           .scenario = "tour",
+           .promises = atomic,
+           .nodes = reference()},
+          {.name = "3pc",
+           .title = "three-phase commit",
+           .scenario = "blocking",
            .promises = atomic,
            .nodes = by(CommitProtocol::three_phase)},
-          {.text = {"saga", "a saga", "booking"},
+          {.name = "saga",
+           .title = "a saga",
+           .scenario = "booking",
            .promises = in_the_end,
            .nodes = by(CommitProtocol::saga)},
-          {.text = {"tcc", "try-confirm-cancel", "booking"},
+          {.name = "tcc",
+           .title = "try-confirm-cancel",
+           .scenario = "booking",
            .promises = in_the_end,
            .nodes = by(CommitProtocol::try_confirm_cancel)}};
 }

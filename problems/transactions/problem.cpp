@@ -7,23 +7,8 @@
 
 namespace dsys::transactions {
 
-const problem::Parts& parts() {
-  static const problem::Parts all{.protocol = types_of<BankProtocol>(),
-                                  .scenarios = scenarios(),
-                                  .properties = properties(),
-                                  .flaws = flaws(),
-                                  .explorations = explorations(),
-                                  .reference = reference(),
-                                  .alternatives = alternatives(),
-                                  .mark_operation = check::between<Requested, Answered>,
-                                  .make_fate = []() -> std::unique_ptr<check::Summary> {
-                                    return std::make_unique<TransferFate>();
-                                  }};
-  return all;
-}
-
 const problem::Problem& problem() {
-  static const problem::Problem described = problem::describe(
+  static const problem::Problem whole = problem::with_texts(
       {.name = "transactions",
        .title = "Distributed transactions",
        .question =
@@ -43,10 +28,18 @@ const problem::Problem& problem() {
        .protocol = bridge::types_of_protocol<BankProtocol, NextTransfer, RequestTimeout, Requested,
                                              Answered, PreCommit, PreCommitReply, StateRequest,
                                              StateReply, Served, Changed>,
-       .rubric = rubric(),
-       .own_verbs = {compare_verb(), history_verb()}},
-      parts());
-  return described;
+       .all_types = &types_of<BankProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .alternatives = alternatives(),
+       .mark_operation = check::between<Requested, Answered>,
+       .make_fate = []() -> std::unique_ptr<check::Summary> {
+         return std::make_unique<TransferFate>();
+       },
+       .own_verbs = {compare_verb(), history_verb()}});
+  return whole;
 }
 
 }  // namespace dsys::transactions

@@ -2,19 +2,8 @@
 
 namespace dsys::zklock {
 
-const problem::Parts& parts() {
-  static const problem::Parts all{.protocol = types_of<LockProtocol>(),
-                                  .scenarios = scenarios(),
-                                  .properties = properties(),
-                                  .flaws = flaws(),
-                                  .explorations = explorations(),
-                                  .reference = reference(),
-                                  .mark_operation = check::between<Requested, Released>};
-  return all;
-}
-
 const problem::Problem& problem() {
-  static const problem::Problem described = problem::describe(
+  static const problem::Problem whole = problem::with_texts(
       {.name = "zklock",
        .title = "Distributed lock on ZooKeeper",
        .question =
@@ -39,9 +28,13 @@ const problem::Problem& problem() {
            ElectionTimeout, HeartbeatInterval, ContainerCheck, SessionExpiry, StoredPromise,
            StoredHistory, StoredTransaction, StoredCounter, SessionOpened, SessionEnded,
            ZnodeCreated, ZnodeRemoved, Served, Refused, Tasked>,
-       .rubric = rubric()},
-      parts());
-  return described;
+       .all_types = &types_of<LockProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .mark_operation = check::between<Requested, Released>});
+  return whole;
 }
 
 }  // namespace dsys::zklock

@@ -8,7 +8,7 @@
 #include <benchmark/benchmark.h>
 
 #include <cstdint>
-#include <string>
+#include <string_view>
 
 namespace dsys::raft {
 namespace {
@@ -32,20 +32,21 @@ void raft_world(benchmark::State& state) {
 }
 BENCHMARK(raft_world)->Unit(benchmark::kMillisecond);
 
-void raft_scenario_with_properties(benchmark::State& state) {
-  const auto all = scenarios();
-  const auto& scenario = all[static_cast<std::size_t>(state.range(0))];
+void raft_scenario_with_properties(benchmark::State& state, std::string_view name) {
+  const Scenario& scenario = scenario_named(problem(), name);
   std::uint64_t events = 0;
   std::uint64_t seed = 0;
   for (auto _ : state) {
-    const auto result = parts().run(scenario, reference(), properties(), {.seed = ++seed});
+    const auto result = problem().run(scenario, reference(), properties(), {.seed = ++seed});
     events += result.events;
   }
-  state.SetLabel(std::string(scenario.name));
   state.counters["events/s"] =
       benchmark::Counter(static_cast<double>(events), benchmark::Counter::kIsRate);
 }
-BENCHMARK(raft_scenario_with_properties)->Arg(0)->Arg(7)->Arg(10)->Unit(benchmark::kMillisecond);
+BENCHMARK_CAPTURE(raft_scenario_with_properties, tour, "tour")->Unit(benchmark::kMillisecond);
+BENCHMARK_CAPTURE(raft_scenario_with_properties, retries, "retries")->Unit(benchmark::kMillisecond);
+BENCHMARK_CAPTURE(raft_scenario_with_properties, stale_candidate, "stale-candidate")
+    ->Unit(benchmark::kMillisecond);
 
 }  // namespace
 }  // namespace dsys::raft

@@ -55,7 +55,7 @@ BENCHMARK(search_commit)
     ->UseRealTime();
 
 void explore_raft(benchmark::State& state, std::string_view name) {
-  const auto explorations = raft::explorations();
+  const auto& explorations = raft::problem().explorations;
   const auto exploration = std::find_if(explorations.begin(), explorations.end(),
                                         [&](const auto& one) { return one.name == name; });
   std::vector<raft::Property> properties;

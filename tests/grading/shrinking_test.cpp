@@ -16,7 +16,7 @@ namespace dsys {
 namespace {
 
 std::optional<cli::ShrunkRun> shrunk_exposure(const problem::Problem& problem,
-                                              const problem::FlawText& flaw,
+                                              const check::Flaw& flaw,
                                               const check::Exposure& exposure) {
   const cli::Cast cast{.flaw = &flaw};
   return cli::shrunk_run(problem, cast,
@@ -42,7 +42,7 @@ TEST_CASE("known flaws are shrunk to so many nodes, clients, faults and events")
         Pinned{"accept-stale-term", 3, 1, 7, 265}, Pinned{"heartbeat-appends", 5, 1, 0, 432},
         Pinned{"ack-first", 5, 1, 0, 467}, Pinned{"commit-last-index", 3, 1, 4, 420},
         Pinned{"count-duplicate-votes", 5, 0, 2, 151}, Pinned{"match-from-now", 3, 1, 5, 186}}) {
-    const problem::FlawText& flaw = *problem::find_flaw(raft, pinned.flaw);
+    const check::Flaw& flaw = *problem::find_flaw(raft, pinned.flaw);
     const auto shrunk = shrunk_exposure(raft, flaw, flaw.exposures.front());
     CAPTURE(std::string(pinned.flaw));
     REQUIRE(shrunk.has_value());

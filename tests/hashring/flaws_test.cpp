@@ -12,8 +12,8 @@ TEST_CASE("the flaw of the stale view lets two nodes take writes of one key") {
   const auto flaw = std::find_if(all.begin(), all.end(),
                                  [](const Flaw& one) { return one.id == "ring.stale-view"; });
   trace::Recorder recorder(trace::Detail::story);
-  (void)parts().run(scenario_named(parts(), "stale-views"), flaw->implementation, {}, {.seed = 1},
-                    {&recorder});
+  (void)problem().run(scenario_named(problem(), "stale-views"), flaw->implementation, {},
+                      {.seed = 1}, {&recorder});
   bool old_version_taken = false;
   bool new_version_taken = false;
   for (const trace::Entry& entry : recorder.take()) {

@@ -12,7 +12,7 @@ namespace dsys::hashring {
 namespace {
 
 std::string story_of(std::string_view name) {
-  return dsys::story_of(parts(), scenario_named(parts(), name));
+  return dsys::story_of(problem(), scenario_named(problem(), name));
 }
 
 bool tells(const std::string& story, std::string_view part) {
@@ -24,11 +24,11 @@ bool tells(const std::string& story, std::string_view part) {
 }  // namespace
 
 TEST_CASE("the ring holds when nodes crash, lose power and are cut off") {
-  for (const Scenario& scenario : scenarios()) {
+  for (const Scenario& scenario : problem().scenarios) {
     CAPTURE(std::string(scenario.name));
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {
       CAPTURE(seed);
-      check_holds(run_of(parts(), scenario,
+      check_holds(run_of(problem(), scenario,
                          {.seed = seed, .length = 20s, .faults = {"random 8 until 4s"}}));
     }
   }

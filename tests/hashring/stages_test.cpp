@@ -49,14 +49,14 @@ struct CutToStage {
 template <unsigned stage>
 study::Grade grade_of_stage() {
   const auto cut = implementation<Setup>([](NodeId self, const Setup& setup) {
-    return behind<RingProtocol, CutToStage<stage>>(parts().reference(self, setup));
+    return behind<RingProtocol, CutToStage<stage>>(problem().reference(self, setup));
   });
   return study::grade(
-      rubric(),
+      problem().rubric,
       {.jobs = 2, .patience = {.long_time = 500ms}, .run = [&](const study::GradedRun& run) {
-         return study::Outcome{
-             .result = parts().run(scenario_named(parts(), run.scenario), cut,
-                                   problem::properties_named(parts().properties, run.properties),
+         return study::Outcome{.result = problem().run(
+                                   scenario_named(problem(), run.scenario), cut,
+                                   problem::properties_named(problem().properties, run.properties),
                                    run.options())};
        }});
 }

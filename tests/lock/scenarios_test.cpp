@@ -23,8 +23,8 @@ std::vector<Value> picked(std::string_view scenario, unsigned nodes, Pick pick) 
   };
   Picker picker;
   picker.pick = &pick;
-  (void)parts().run(scenario_named(parts(), scenario), parts().reference, {},
-                    {.seed = 1, .nodes = nodes}, {&picker});
+  (void)problem().run(scenario_named(problem(), scenario), problem().reference, {},
+                      {.seed = 1, .nodes = nodes}, {&picker});
   return picker.values;
 }
 
@@ -32,24 +32,24 @@ std::vector<Value> picked(std::string_view scenario, unsigned nodes, Pick pick) 
 
 // Clients whose lease may end at any moment: what is judged is safety, and that it goes on.
 TEST_CASE("the lock holds under random faults of every kind") {
-  Scenario scenario = scenario_named(parts(), "contention");
+  Scenario scenario = scenario_named(problem(), "contention");
   scenario.properties = {"LK-S1", "LK-S2", "LK-S3", "LK-S4", "LK-S5",
                          "LK-S6", "LK-S7", "LK-S8", "LK-L1"};
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     CAPTURE(seed);
-    check_holds(run_of(parts(), scenario,
+    check_holds(run_of(problem(), scenario,
                        {.seed = seed, .length = 60s, .faults = {"random 12 until 20s"}}));
   }
 }
 
 // Clocks that are off by half are drawn too: what nobody could keep is not asked then.
 TEST_CASE("the reference breaks nothing in any scenario, whatever faults are drawn") {
-  for (const Scenario& scenario : parts().scenarios) {
+  for (const Scenario& scenario : problem().scenarios) {
     CAPTURE(std::string(scenario.name));
     for (std::uint64_t seed = 1; seed <= 12; ++seed) {
       CAPTURE(seed);
       const std::string faults = "random " + std::to_string(seed % 4 == 0 ? 20 : 2 * seed);
-      check_holds(run_of(parts(), scenario, {.seed = seed, .faults = {faults}}));
+      check_holds(run_of(problem(), scenario, {.seed = seed, .faults = {faults}}));
     }
   }
 }
@@ -110,8 +110,8 @@ TEST_CASE("after a crash the next client owns the lock within the TTL and a seco
         }
       }
     } gap;
-    (void)parts().run(scenario_named(parts(), "holder-crash"), parts().reference, {},
-                      {.seed = seed}, {&gap});
+    (void)problem().run(scenario_named(problem(), "holder-crash"), problem().reference, {},
+                        {.seed = seed}, {&gap});
     CAPTURE(seed);
     CHECK(gap.granted - gap.crashed > 3s);
     CHECK(gap.granted - gap.crashed <= 6s);

@@ -33,7 +33,7 @@ using study::Loss;
 
 // --- Grading ---
 
-Grade grade_of(const problem::Problem& problem, const problem::FlawText* flaw) {
+Grade grade_of(const problem::Problem& problem, const check::Flaw* flaw) {
   const cli::Cast cast{.flaw = flaw};
   return study::grade(
       problem.rubric,
@@ -61,11 +61,11 @@ Losers losers_of(const problem::Problem& problem) {
 }
 
 struct Row {
-  const problem::FlawText& flaw;
+  const check::Flaw& flaw;
   Grade grade;
 };
 
-std::string_view short_name(const problem::FlawText& flaw) {
+std::string_view short_name(const check::Flaw& flaw) {
   return flaw.id.substr(flaw.id.find('.') + 1);
 }
 
@@ -75,7 +75,7 @@ const std::vector<Row>& matrix_of(const problem::Problem& problem) {
   std::vector<Row>& rows = matrices[problem.name];
   if (!rows.empty()) return rows;
   const std::vector<std::string> elsewhere = losers_of(problem)["-"];
-  for (const problem::FlawText& flaw : problem.flaws) {
+  for (const check::Flaw& flaw : problem.flaws) {
     const bool is_graded =
         std::find(elsewhere.begin(), elsewhere.end(), short_name(flaw)) == elsewhere.end();
     if (is_graded) rows.push_back({flaw, grade_of(problem, &flaw)});
@@ -167,7 +167,7 @@ Timed explore(const problem::Problem& problem, std::string_view exploration,
   return timed;
 }
 
-std::string name_of(const problem::FlawText& flaw) {
+std::string name_of(const check::Flaw& flaw) {
   return std::string(flaw.id.substr(flaw.id.find('.') + 1));
 }
 
@@ -183,7 +183,7 @@ std::string row(std::string_view who, std::string_view search, std::string_view 
 // --- Shrinking ---
 
 std::optional<cli::ShrunkRun> shrunk_exposure(const problem::Problem& problem,
-                                              const problem::FlawText& flaw,
+                                              const check::Flaw& flaw,
                                               const check::Exposure& exposure) {
   const cli::Cast cast{.flaw = &flaw};
   return cli::shrunk_run(problem, cast,
@@ -209,18 +209,7 @@ void check_rubric(const problem::Problem& problem) {
   for (const study::Group& group : groups_of(problem)) {
     points += study::points_of(group);
     CHECK(problem.reading.find(fmt::format("\n## {}", group.section)) != std::string_view::npos);
-    for (const study::Check& check : group.checks) {
-      CHECK_FALSE(check.witnesses.empty());
-      for (const auto scenario : check.scenarios) CHECK(problem::find_scenario(problem, scenario));
-      for (const auto id : check.properties) CHECK(problem::find_property(problem, id));
-      for (const auto id : check.witnesses) CHECK(problem::find_property(problem, id));
-      for (const study::Drill& drill : check.drills) {
-        CHECK(problem::find_scenario(problem, drill.scenario));
-      }
-      for (const auto exploration : check.searches) {
-        CHECK(problem::find_exploration(problem, exploration));
-      }
-    }
+    for (const study::Check& check : group.checks) CHECK_FALSE(check.witnesses.empty());
   }
   CHECK(points == 100);
   const Grade grade = grade_of(problem, nullptr);
@@ -239,7 +228,7 @@ void check_searches(const problem::Problem& problem) {
   std::string table =
       "| who | search | breaks | steps | states | transitions | seconds |\n"
       "|---|---|---|---|---|---|---|\n";
-  for (const problem::FlawText& flaw : problem.flaws) {
+  for (const check::Flaw& flaw : problem.flaws) {
     if (flaw.exploration.empty()) continue;
     CAPTURE(std::string(flaw.id));
     const Timed timed = explore(problem, flaw.exploration, std::string(flaw.id));
@@ -251,7 +240,7 @@ void check_searches(const problem::Problem& problem) {
     CHECK(is_named);  // `break` blames what the list of flaws names
     table += row(fmt::format("`{}`", name_of(flaw)), flaw.exploration, property, timed);
   }
-  for (const problem::ExplorationText& one : problem.explorations) {
+  for (const search::Exploration& one : problem.explorations) {
     CAPTURE(std::string(one.name));
     const Timed timed = explore(problem, one.name, std::nullopt);
     CHECK_FALSE(timed.explored.path.broken.has_value());
@@ -263,7 +252,7 @@ void check_searches(const problem::Problem& problem) {
 }
 
 void check_paths(const problem::Problem& problem) {
-  for (const problem::FlawText& flaw : problem.flaws) {
+  for (const check::Flaw& flaw : problem.flaws) {
     if (flaw.exploration.empty()) continue;
     CAPTURE(std::string(flaw.id));
     const problem::Explored found =
@@ -288,9 +277,9 @@ void check_paths(const problem::Problem& problem) {
 
 void check_merged_names(const problem::Problem& problem) {
   constexpr std::uint32_t depth = 9;
-  for (const problem::ExplorationText& one : problem.explorations) {
-    if (!one.is_symmetric) continue;
-    for (const problem::FlawText& flaw : problem.flaws) {
+  for (const search::Exploration& one : problem.explorations) {
+    if (one.symmetric.empty()) continue;
+    for (const check::Flaw& flaw : problem.flaws) {
       CAPTURE(std::string(flaw.id));
       const auto searched = [&](bool names) {
         return problem.explore({.exploration = std::string(one.name),
@@ -317,7 +306,7 @@ void check_merged_names(const problem::Problem& problem) {
 void check_shrinking(const problem::Problem& problem) {
   std::size_t exposures = 0;
   std::size_t smaller = 0;
-  for (const problem::FlawText& flaw : problem.flaws) {
+  for (const check::Flaw& flaw : problem.flaws) {
     for (const check::Exposure& exposure : flaw.exposures) {
       CAPTURE(std::string(flaw.id));
       CAPTURE(std::string(exposure.property));

@@ -12,24 +12,25 @@
 
 namespace dsys {
 
-check::RunResult run_of(const problem::Parts& parts, const sim::Scenario& one,
+check::RunResult run_of(const problem::Problem& problem, const sim::Scenario& one,
                         const check::RunOptions& options, const std::vector<Observer*>& observers) {
-  return parts.run(one, parts.reference,
-                   problem::properties_named(parts.properties, one.properties), options, observers);
+  return problem.run(one, problem.reference,
+                     problem::properties_named(problem.properties, one.properties), options,
+                     observers);
 }
 
-bool breaks(const problem::Parts& parts, const check::Exposure& exposure,
+bool breaks(const problem::Problem& problem, const check::Exposure& exposure,
             const Implementation& nodes) {
-  return parts
-      .run(scenario_named(parts, exposure.scenario), nodes,
-           problem::properties_named(parts.properties, {exposure.property}),
+  return problem
+      .run(scenario_named(problem, exposure.scenario), nodes,
+           problem::properties_named(problem.properties, {exposure.property}),
            {.seed = exposure.seed})
       .any_broken();
 }
 
-std::string story_of(const problem::Parts& parts, const sim::Scenario& one) {
+std::string story_of(const problem::Problem& problem, const sim::Scenario& one) {
   trace::Recorder recorder(trace::Detail::story);
-  (void)parts.run(one, parts.reference, {}, {.seed = 1}, {&recorder});
+  (void)problem.run(one, problem.reference, {}, {.seed = 1}, {&recorder});
   std::string story;
   for (const trace::Entry& entry : recorder.take()) story += entry.fields + "\n";
   return story;
@@ -52,126 +53,126 @@ void check_holds(const check::RunResult& result) {
   }
 }
 
-void check_exposures(const problem::Parts& parts) {
-  for (const check::Flaw& flaw : parts.flaws) {
+void check_exposures(const problem::Problem& problem) {
+  for (const check::Flaw& flaw : problem.flaws) {
     REQUIRE_FALSE(flaw.exposures.empty());
     for (const check::Exposure& exposure : flaw.exposures) {
       CAPTURE(std::string(flaw.id));
       CAPTURE(std::string(exposure.property));
-      CHECK(breaks(parts, exposure, flaw.implementation));
-      CHECK_FALSE(breaks(parts, exposure, parts.reference));
+      CHECK(breaks(problem, exposure, flaw.implementation));
+      CHECK_FALSE(breaks(problem, exposure, problem.reference));
     }
   }
 }
 
-void check_other_seeds(const problem::Parts& parts) {
+void check_other_seeds(const problem::Problem& problem) {
   constexpr int enough = 3;
-  for (const check::Flaw& flaw : parts.flaws) {
+  for (const check::Flaw& flaw : problem.flaws) {
     CAPTURE(std::string(flaw.id));
     check::Exposure exposure = flaw.exposures.front();
     int broken = 0;
     for (exposure.seed = 2; exposure.seed <= 10 && broken < enough; ++exposure.seed) {
-      broken += breaks(parts, exposure, flaw.implementation) ? 1 : 0;
+      broken += breaks(problem, exposure, flaw.implementation) ? 1 : 0;
     }
     CHECK(broken == enough);
   }
 }
 
-void check_every_property_is_broken(const problem::Parts& parts,
+void check_every_property_is_broken(const problem::Problem& problem,
                                     const std::set<std::string>& excepted) {
   std::set<std::string_view> unbroken;
-  for (const check::Property& property : parts.properties) {
+  for (const check::Property& property : problem.properties) {
     const bool is_witness = property.text.kind == check::PropertyKind::sometimes;
     const bool is_excepted = excepted.contains(std::string(property.text.id));
     if (!is_witness && !is_excepted) unbroken.insert(property.text.id);
   }
-  for (const check::Flaw& flaw : parts.flaws) {
-    for (const sim::Scenario& scenario : parts.scenarios) {
+  for (const check::Flaw& flaw : problem.flaws) {
+    for (const sim::Scenario& scenario : problem.scenarios) {
       const bool tells_more = std::any_of(scenario.properties.begin(), scenario.properties.end(),
                                           [&](auto id) { return unbroken.contains(id); });
       if (!tells_more) continue;
-      const auto result =
-          parts.run(scenario, flaw.implementation,
-                    problem::properties_named(parts.properties, scenario.properties), {.seed = 1});
+      const auto result = problem.run(
+          scenario, flaw.implementation,
+          problem::properties_named(problem.properties, scenario.properties), {.seed = 1});
       for (const check::Verdict& verdict : result.verdicts) {
         if (verdict.is_broken()) unbroken.erase(verdict.text.id);
       }
     }
   }
-  for (const check::Property& property : parts.properties) {
+  for (const check::Property& property : problem.properties) {
     CAPTURE(std::string(property.text.id));
     CHECK_FALSE(unbroken.contains(property.text.id));
   }
 }
 
-void check_replacements(const problem::Parts& parts) {
+void check_replacements(const problem::Problem& problem) {
   std::set<std::string_view> ids;
-  for (const check::Flaw& flaw : parts.flaws) {
+  for (const check::Flaw& flaw : problem.flaws) {
     CAPTURE(std::string(flaw.id));
     CHECK(ids.insert(flaw.id).second);
     CHECK(flaw.replaced == flaw.decisions);
   }
 }
 
-void check_every_property_is_judged(const problem::Parts& parts, const study::Rubric& rubric) {
+void check_every_property_is_judged(const problem::Problem& problem) {
   std::set<std::string_view> judged;
-  for (const study::Stage& stage : rubric.stages) {
+  for (const study::Stage& stage : problem.rubric.stages) {
     for (const study::Group& group : stage.groups) {
       for (const study::Check& one : group.checks) {
         judged.insert(one.witnesses.begin(), one.witnesses.end());
       }
     }
   }
-  for (const sim::Scenario& scenario : parts.scenarios) {
+  for (const sim::Scenario& scenario : problem.scenarios) {
     const std::set<std::string_view> once(scenario.properties.begin(), scenario.properties.end());
     CAPTURE(std::string(scenario.name));
     CHECK(once.size() == scenario.properties.size());
     judged.insert(once.begin(), once.end());
   }
-  for (const check::Property& property : parts.properties) {
+  for (const check::Property& property : problem.properties) {
     CAPTURE(std::string(property.text.id));
     CHECK(judged.contains(property.text.id));
   }
 }
 
-void check_every_property_has_a_hint(const problem::Parts& parts, const study::Rubric& rubric) {
+void check_every_property_has_a_hint(const problem::Problem& problem) {
   std::map<std::string_view, std::string_view> hints;
   std::set<std::string_view> texts;
-  for (const study::Hint& one : rubric.hints) {
+  for (const study::Hint& one : problem.rubric.hints) {
     CAPTURE(std::string(one.property));
     CHECK(hints.emplace(one.property, one.text).second);
     CHECK(texts.insert(one.text).second);
   }
-  for (const check::Property& property : parts.properties) {
+  for (const check::Property& property : problem.properties) {
     CAPTURE(std::string(property.text.id));
     const bool can_be_broken = property.text.kind != check::PropertyKind::sometimes;
     CHECK(hints.contains(property.text.id) == can_be_broken);
   }
 }
 
-void check_exposures_are_judged(const problem::Parts& parts) {
-  for (const check::Flaw& flaw : parts.flaws) {
+void check_exposures_are_judged(const problem::Problem& problem) {
+  for (const check::Flaw& flaw : problem.flaws) {
     for (const check::Exposure& exposure : flaw.exposures) {
       CAPTURE(std::string(flaw.id));
       CAPTURE(std::string(exposure.property));
-      const auto& judged = scenario_named(parts, exposure.scenario).properties;
+      const auto& judged = scenario_named(problem, exposure.scenario).properties;
       CHECK(std::find(judged.begin(), judged.end(), exposure.property) != judged.end());
     }
   }
 }
 
-void check_every_scenario(const problem::Parts& parts, std::uint64_t seeds) {
+void check_every_scenario(const problem::Problem& problem, std::uint64_t seeds) {
   const std::uint64_t least = is_sanitized ? 3 : seeds;
-  for (const sim::Scenario& scenario : parts.scenarios) {
+  for (const sim::Scenario& scenario : problem.scenarios) {
     CAPTURE(std::string(scenario.name));
     std::set<std::string_view> unseen;
     for (const check::Property& one :
-         problem::properties_named(parts.properties, scenario.properties)) {
+         problem::properties_named(problem.properties, scenario.properties)) {
       if (one.text.kind == check::PropertyKind::sometimes) unseen.insert(one.text.id);
     }
     for (std::uint64_t seed = 1; seed <= seeds && (seed <= least || !unseen.empty()); ++seed) {
       CAPTURE(seed);
-      const auto result = run_of(parts, scenario, {.seed = seed});
+      const auto result = run_of(problem, scenario, {.seed = seed});
       check_holds(result);
       for (const check::Verdict& verdict : result.verdicts) {
         if (verdict.outcome == check::Verdict::Outcome::seen) unseen.erase(verdict.text.id);
@@ -181,23 +182,23 @@ void check_every_scenario(const problem::Parts& parts, std::uint64_t seeds) {
   }
 }
 
-void check_scripts_end(const problem::Parts& parts) {
-  for (const sim::Scenario& scenario : parts.scenarios) {
+void check_scripts_end(const problem::Problem& problem) {
+  for (const sim::Scenario& scenario : problem.scenarios) {
     if (scenario.script.empty()) continue;
     CAPTURE(std::string(scenario.name));
     sim::Scenario marked = scenario;
     marked.script.emplace_back("say the script has ended");
-    CHECK(story_of(parts, marked).find("the script has ended") != std::string::npos);
+    CHECK(story_of(problem, marked).find("the script has ended") != std::string::npos);
   }
 }
 
-void check_node_counts(const problem::Parts& parts, const std::vector<unsigned>& counts) {
-  for (const sim::Scenario& scenario : parts.scenarios) {
+void check_node_counts(const problem::Problem& problem, const std::vector<unsigned>& counts) {
+  for (const sim::Scenario& scenario : problem.scenarios) {
     for (const unsigned nodes : counts) {
       if (nodes < scenario.nodes_min || nodes > scenario.nodes_max) continue;
       CAPTURE(std::string(scenario.name));
       CAPTURE(nodes);
-      check_holds(run_of(parts, scenario, {.seed = 5, .nodes = nodes}));
+      check_holds(run_of(problem, scenario, {.seed = 5, .nodes = nodes}));
     }
   }
 }

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/check/run.hpp"
-#include "common/problem/parts.hpp"
+#include "common/problem/problem.hpp"
 #include "common/study/rubric.hpp"
 
 #include <cstdint>
@@ -15,49 +15,49 @@
 namespace dsys {
 
 // Of the reference, with what the scenario judges.
-check::RunResult run_of(const problem::Parts& parts, const sim::Scenario& one,
+check::RunResult run_of(const problem::Problem& problem, const sim::Scenario& one,
                         const check::RunOptions& options,
                         const std::vector<Observer*>& observers = {});
 
-bool breaks(const problem::Parts& parts, const check::Exposure& exposure,
+bool breaks(const problem::Problem& problem, const check::Exposure& exposure,
             const Implementation& nodes);
 
 // Every sentence of the story of a run of the reference.
-std::string story_of(const problem::Parts& parts, const sim::Scenario& one);
+std::string story_of(const problem::Problem& problem, const sim::Scenario& one);
 
 // The first words of the lines of a file; none if there is no file. # begins a remark.
 std::set<std::string> first_words(const std::string& path);
 
 void check_holds(const check::RunResult& result);
 
-void check_exposures(const problem::Parts& parts);
+void check_exposures(const problem::Problem& problem);
 
 // What `break` shows is no accident of one seed: three of the next nine show it too.
-void check_other_seeds(const problem::Parts& parts);
+void check_other_seeds(const problem::Problem& problem);
 
 // No property but the witnesses is idle: under the first seed some flaw breaks it in some scenario.
 // A run that could break nothing new is left out. `excepted` has those that no flaw breaks, and
 // why.
-void check_every_property_is_broken(const problem::Parts& parts,
+void check_every_property_is_broken(const problem::Problem& problem,
                                     const std::set<std::string>& excepted);
 
 // A copy of the reference with many changes would be no lesson.
-void check_replacements(const problem::Parts& parts);
+void check_replacements(const problem::Problem& problem);
 
-void check_every_property_is_judged(const problem::Parts& parts, const study::Rubric& rubric);
+void check_every_property_is_judged(const problem::Problem& problem);
 
 // Whoever breaks a property gets a hint about it, in words that no other has.
-void check_every_property_has_a_hint(const problem::Parts& parts, const study::Rubric& rubric);
+void check_every_property_has_a_hint(const problem::Problem& problem);
 
-void check_exposures_are_judged(const problem::Parts& parts);
+void check_exposures_are_judged(const problem::Problem& problem);
 
 // Over so many seeds the reference breaks nothing; where the sanitizers watch, over a few, and as
 // many more as it takes to see every witness.
-void check_every_scenario(const problem::Parts& parts, std::uint64_t seeds);
+void check_every_scenario(const problem::Problem& problem, std::uint64_t seeds);
 
 // No step of a script waits for something that never happens with the reference.
-void check_scripts_end(const problem::Parts& parts);
+void check_scripts_end(const problem::Problem& problem);
 
-void check_node_counts(const problem::Parts& parts, const std::vector<unsigned>& counts);
+void check_node_counts(const problem::Problem& problem, const std::vector<unsigned>& counts);
 
 }  // namespace dsys

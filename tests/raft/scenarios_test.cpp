@@ -11,19 +11,19 @@ namespace dsys::raft {
 
 TEST_CASE("Raft holds under random faults of every kind, with random seeds") {
   for (const std::string_view name : {"tour", "replication"}) {
-    const Scenario& scenario = scenario_named(parts(), name);
+    const Scenario& scenario = scenario_named(problem(), name);
     for (std::uint64_t seed = 1; seed <= (is_sanitized ? 10 : 60); ++seed) {
       CAPTURE(seed);
-      check_holds(run_of(parts(), scenario,
+      check_holds(run_of(problem(), scenario,
                          {.seed = seed, .length = 9s, .faults = {"random 12 until 4s"}}));
     }
   }
 }
 
 TEST_CASE("a leader hands over without an election timeout") {
-  const Scenario& handover = scenario_named(parts(), "handover");
+  const Scenario& handover = scenario_named(problem(), "handover");
   trace::Recorder recorder(trace::Detail::messages);
-  (void)parts().run(handover, reference(), {}, {.seed = 3}, {&recorder});
+  (void)problem().run(handover, reference(), {}, {.seed = 3}, {&recorder});
   Time asked{};
   Time elected{};
   for (const trace::Entry& entry : recorder.take()) {

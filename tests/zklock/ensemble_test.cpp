@@ -1,5 +1,5 @@
 // The ensemble keeps ZooKeeper's word, seen by clients that do what they are told.
-#include "problems/zklock/scenarios/cast.hpp"
+#include "problems/zklock/parts.hpp"
 #include "tests/problem/standard.hpp"
 #include "tests/zklock/names.hpp"
 
@@ -68,7 +68,7 @@ struct Told {
 };
 
 // The ensemble, and two visitors.
-Cast guests(const Players& players, unsigned servers) {
+Cast guests(const Implementation& players, unsigned servers) {
   LockConfig config;
   config.servers.resize(servers);
   Cast cast;
@@ -91,7 +91,7 @@ class Ensemble final : public Observer {
       if (!is_under_test(self)) return reference()(self, config);
       return factory_of<LockProtocol>(Visitor{.visits = self == n1 ? first : second});
     });
-    (void)parts().run(scenario, players, {}, {.seed = 1}, {this});
+    (void)problem().run(scenario, players, {}, {.seed = 1}, {this});
   }
 
   void observe(const Event& event) override {

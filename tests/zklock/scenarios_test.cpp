@@ -1,7 +1,7 @@
 // The reference under every scenario, a few seeds each; scripts/check runs many more.
 #include "problems/zklock/parts.hpp"
 
-#include "problems/zklock/scenarios/cast.hpp"
+#include "problems/zklock/cast.hpp"
 #include "tests/problem/standard.hpp"
 
 #include <fmt/format.h>
@@ -56,7 +56,7 @@ TEST_CASE("the lock holds when clients crash, lose power, pause and are cut off 
       CAPTURE(std::string(name));
       CAPTURE(seed);
       check_holds(
-          run_of(parts(), scenario_named(parts(), name),
+          run_of(problem(), scenario_named(problem(), name),
                  {.seed = seed, .faults = {"random 8 crash,power-loss,pause,split until 9s"}}));
     }
   }
@@ -85,7 +85,7 @@ TEST_CASE(
     }
     CAPTURE(seed);
     const std::string_view name = seed % 3 == 0 ? "tour" : seed % 3 == 1 ? "queue" : "errand";
-    check_holds(run_of(parts(), scenario_named(parts(), name),
+    check_holds(run_of(problem(), scenario_named(problem(), name),
                        {.seed = seed, .length = 50s, .faults = faults}));
   }
 }
@@ -93,15 +93,16 @@ TEST_CASE(
 TEST_CASE("the queue moves in order, by one event and one listing, with 2 waiters, 10 or 50") {
   for (const unsigned waiters : {2U, 10U, 50U}) {
     CAPTURE(waiters);
-    Scenario crowd = scenario_named(parts(), "crowd");
-    crowd.cast = [](const Players& implementation, unsigned nodes) {
+    Scenario crowd = scenario_named(problem(), "crowd");
+    crowd.cast = [](const Implementation& implementation, unsigned nodes) {
       auto all = clients(nodes, 10ms);
       all[0].work = 3s;  // the others stand in the queue when it begins to move
       for (std::size_t i = 1; i < all.size(); ++i) all[i].first_after += 500ms;
       return cast_of(implementation, all);
     };
     HandOvers seen;
-    check_holds(run_of(parts(), crowd, {.seed = 1, .nodes = waiters + 1, .length = 20s}, {&seen}));
+    check_holds(
+        run_of(problem(), crowd, {.seed = 1, .nodes = waiters + 1, .length = 20s}, {&seen}));
     CHECK(seen.owners.size() == waiters + 1);
     CHECK(seen.owners == seen.queue);
     CHECK(seen.messages == std::vector<unsigned>(waiters, 3));

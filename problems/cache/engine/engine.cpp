@@ -93,8 +93,8 @@ class CacheVenue final : public live::Venue {
   std::map<NodeId, RedisServer> servers_;
 };
 
-problem::Parts parts_on_redis() {
-  problem::Parts all = parts();
+problem::Problem problem_on_redis() {
+  problem::Problem all = problem();
   all.properties = properties_on_redis();
   // Each pause of a user is a little longer in real time, and a run of 400 ms is gone in one stall.
   for (Scenario& one : all.scenarios) one.length += 1s;
@@ -118,10 +118,9 @@ std::vector<live::SetAside> not_played_on_redis() {
 }  // namespace
 
 const live::Engine& engine() {
-  static const problem::Parts own_parts = parts_on_redis();
+  static const problem::Problem fitted = problem_on_redis();
   static const live::Engine on_redis{
-      .problem = problem(),
-      .parts = own_parts,
+      .problem = fitted,
       .takes_endpoints = true,
       .scenarios = {{old_price_scenario()},
                     {cold_start_scenario()},

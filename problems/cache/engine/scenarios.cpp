@@ -1,13 +1,18 @@
 #include "problems/cache/engine/scenarios.hpp"
 
-#include "problems/cache/scenarios/cast.hpp"
+#include "problems/cache/cast.hpp"
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace dsys::cache {
 namespace {
+
+std::vector<std::string_view> safety_and(const std::vector<std::string_view>& others) {
+  return check::ids_of(properties(), check::PropertyKind::always, others);
+}
 
 // Nothing ends or times out while the story is told, even on a busy machine.
 CacheConfig patient_config() {
@@ -20,10 +25,11 @@ Cast reader_and_writer(const Implementation& applications, unsigned count) {
   const User writer{
       .wishes = {{100ms, "price", Wish::Kind::write}, {1900ms, "price", Wish::Kind::write}},
       .tells = true};
-  return applications_under_test(applications, {.config = patient_config(),
-                                                .applications = count,
-                                                .users = {reader, writer},
-                                                .database = {.log_delay = 0ms}});
+  return cast_of(applications, count,
+                 {.given = {.caches = 1},
+                  .config = patient_config(),
+                  .users = {reader, writer},
+                  .database = {.log_delay = 0ms}});
 }
 
 // It writes three rows and reads them one by one. Then it reads all at once, before the crash and
@@ -41,34 +47,30 @@ Cast reader_of_a_page(const Implementation& applications, unsigned count) {
   add_page(2s, 0ms, Wish::Kind::read);
   CacheConfig config = patient_config();
   config.loads_max = 2;
-  return applications_under_test(applications,
-                                 {.config = config,
-                                  .applications = count,
-                                  .users = {user},
-                                  .database = {.load_time = 400ms, .log_delay = 0ms}});
+  return cast_of(applications, count,
+                 {.given = {.caches = 1},
+                  .config = config,
+                  .users = {user},
+                  .database = {.load_time = 400ms, .log_delay = 0ms}});
 }
 
 // It reads all rows before k2 leaves the list, and again afterwards.
 Cast reader_of_all_rows(const Implementation& applications, unsigned count) {
   constexpr std::uint32_t rows = 40;
-  constexpr std::uint32_t caches = 5;
   User user;
   for (const Duration before : {100ms, 2000ms}) {
     for (std::uint32_t i = 1; i <= rows; ++i) {
       user.wishes.push_back({i == 1 ? before : Duration{}, "k" + std::to_string(i)});
     }
   }
-  std::vector<Listed> fewer = listed('k', caches);
-  fewer.erase(fewer.begin() + 1);
   CacheConfig config = patient_config();
   config.loads_max = rows;
-  return applications_under_test(applications,
-                                 {.config = config,
-                                  .caches = caches,
-                                  .applications = count,
-                                  .users = {user},
-                                  .database = {.rows = rows},
-                                  .lists = {{1500ms, fewer, "k2 does not answer: it leaves"}}});
+  return cast_of(applications, count,
+                 {.given = {.caches = 5},
+                  .config = config,
+                  .users = {user},
+                  .database = {.rows = rows},
+                  .lists = {{1500ms, {node_id('k', 2)}, "k2 does not answer: it leaves"}}});
 }
 
 // Users go on for as long as the run does, whatever its length.
@@ -76,12 +78,11 @@ Cast steady_crowd(const Implementation& applications, unsigned count) {
   constexpr std::uint32_t rows = 40;
   const User user{
       .habit = {.requests = UINT32_MAX, .pause = 40ms, .keys = rows, .write_percent = 4}};
-  return applications_under_test(
-      applications, {.config = {.ttl = 30s, .lease_time = 1s, .memory = 2s},
-                     .caches = 3,
-                     .applications = count,
-                     .users = std::vector<User>(count, user),
-                     .database = {.rows = rows, .load_time = 20ms, .log_interval = 1s}});
+  return cast_of(applications, count,
+                 {.given = {.caches = 3},
+                  .config = {.ttl = 30s, .lease_time = 1s, .memory = 2s},
+                  .users = std::vector<User>(count, user),
+                  .database = {.rows = rows, .load_time = 20ms, .log_interval = 1s}});
 }
 
 }  // namespace

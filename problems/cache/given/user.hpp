@@ -15,6 +15,7 @@ namespace dsys::cache {
 
 struct Wish {
   enum class Kind : std::uint8_t { read, write, removal };
+  BOOST_DESCRIBE_NESTED_ENUM(Kind, read, write, removal)
 
   Duration after{};  // the one before
   std::string key;

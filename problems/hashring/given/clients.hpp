@@ -40,7 +40,7 @@ DSYS_DESCRIBE(Placed, by, keys, owners)
 using Plan = std::vector<Question> (*)(Random& random, const std::vector<NodeId>& nodes);
 
 // Asks one question after the other; the next leaves when the answer is there. An answer that does
-// not come is asked for again, with the same number.
+// not come is asked for again, with the same number. conversation.hpp makes the questions.
 struct Driver {
   // --- Given at the start ---
   std::vector<Given> given;  // to the nodes, for whoever judges them
@@ -56,7 +56,6 @@ struct Driver {
 
   using Messages = Handled<OwnersReply, PointsReply, ReplicasReply, AssignReply>;
   using Timers = Handled<NextQuestion, AnswerTimeout>;
-  void on_start(RingContext& context, std::span<const RingProtocol::Record> disk);
   void on_message(RingContext& context, NodeId from, const RingProtocol::Message& message);
   void handle(RingContext& context, const NextQuestion& timer);
   void handle(RingContext& context, const AnswerTimeout& /*timer*/) const { ask(context); }

@@ -1,7 +1,7 @@
 #include "problems/lock/engine/engine.hpp"
 
+#include "problems/lock/cast.hpp"
 #include "problems/lock/engine/store_seat.hpp"
-#include "problems/lock/scenarios/cast.hpp"
 
 #include <memory>
 #include <optional>
@@ -46,14 +46,14 @@ check::Reason belief_in_kept_leases(const Event& event, check::Judge& strict) {
   return strict.observe(event);
 }
 
-problem::Parts parts_on_etcd() {
-  problem::Parts all = parts();
+problem::Problem problem_on_etcd() {
+  problem::Problem all = problem();
   check::allow(all.properties, "LK-S6", belief_in_kept_leases);
   return all;
 }
 
 // n1 works for eight seconds, which is longer than its lease; the others wait.
-Cast owner_at_work(const Players& implementation, unsigned nodes) {
+Cast owner_at_work(const Implementation& implementation, unsigned nodes) {
   auto all = clients(nodes, 300ms);
   all[0].increments = 8;
   all[0].work = 1s;
@@ -71,7 +71,7 @@ Scenario leader_dies_scenario() {
       .length = 30s,
       .script = {"when n1 emits Acquired say n1 has work for 8 s; its lease lasts 5 s",
                  "after 1800ms crash leader"},
-      .properties = safety_and({"LK-W2"}),
+      .properties = check::ids_of(properties(), check::PropertyKind::always, {"LK-W2"}),
       .cast = owner_at_work};
 }
 
@@ -85,7 +85,7 @@ Scenario quorum_lost_scenario() {
       .nodes_min = 2,
       .length = 45s,
       .script = {"when n1 emits Acquired crash e2", "crash e3", "after 8s restart e2"},
-      .properties = safety_and({"LK-W2"}),
+      .properties = check::ids_of(properties(), check::PropertyKind::always, {"LK-W2"}),
       .cast = owner_at_work};
 }
 
@@ -98,8 +98,8 @@ Scenario busy_cluster_scenario() {
           .nodes_min = 2,
           .length = 60s,
           .script = {"when n2 emits Released crash leader"},
-          .properties = safety_and({"LK-W2"}),
-          .cast = [](const Players& implementation, unsigned nodes) {
+          .properties = check::ids_of(properties(), check::PropertyKind::always, {"LK-W2"}),
+          .cast = [](const Implementation& implementation, unsigned nodes) {
             return cast_of(implementation, clients(nodes, 3ms, {.rounds = 2, .increments = 2}));
           }};
 }
@@ -126,10 +126,9 @@ std::vector<live::RealFlaw> real_flaws() {
 }  // namespace
 
 const live::Engine& engine() {
-  static const problem::Parts real_parts = parts_on_etcd();
+  static const problem::Problem real_problem = problem_on_etcd();
   static const live::Engine on_etcd{
-      .problem = problem(),
-      .parts = real_parts,
+      .problem = real_problem,
       .members = {1, 3},
       .takes_endpoints = true,
       .scenarios = {{leader_dies_scenario(), 3},

@@ -4,7 +4,7 @@
 #include "problems/queue/engine/controller_seat.hpp"
 #include "problems/queue/engine/group_seat.hpp"
 #include "problems/queue/engine/scenarios.hpp"
-#include "problems/queue/scenarios/cast.hpp"
+#include "problems/queue/parts.hpp"
 
 #include <fmt/format.h>
 
@@ -83,17 +83,22 @@ check::Reason offsets_are_not_ahead(const Event& event, check::Judge& whole) {
   return event.kind == EventKind::timer ? std::nullopt : whole.observe(event);
 }
 
-problem::Parts parts_for_kafka() {
-  problem::Parts all = parts();
+problem::Problem problem_for_kafka() {
+  problem::Problem all = problem();
   all.scenarios = scenarios_for_kafka();
   check::allow(all.properties, "QU-S7", offsets_are_not_ahead).text.name = "Offsets (not ahead)";
   return all;
 }
 
 std::vector<live::SetAside> not_played_on_kafka() {
-  Ids of_brokers{"queue.reorder-inflight", "queue.no-fence",      "queue.read-above-hw",
-                 "queue.alone-in-sync",    "queue.waits-for-all", "queue.unclean-leader"};
-  for (const Scenario& one : broker_scenarios()) of_brokers.push_back(one.name);
+  std::vector<std::string_view> of_brokers{"queue.reorder-inflight", "queue.no-fence",
+                                           "queue.read-above-hw",    "queue.alone-in-sync",
+                                           "queue.waits-for-all",    "queue.unclean-leader"};
+  for (const Scenario& one : problem().scenarios) {
+    for (const Statement& line : *one.source) {
+      if (line.text == "test broker") of_brokers.push_back(one.name);
+    }
+  }
   return {{of_brokers, "the broker is under test there, and here Kafka is the broker"},
           {{"acknowledged", "few-in-sync", "queue.acks-one"}, "it takes three brokers"},
           {{"visibility", "queue.visibility-too-short"}, "its queue is no log"},
@@ -122,10 +127,9 @@ std::vector<live::RealFlaw> flaws_on_kafka() {
 }  // namespace
 
 const live::Engine& engine() {
-  static const problem::Parts fitted = parts_for_kafka();
+  static const problem::Problem fitted = problem_for_kafka();
   static const live::Engine on_kafka{
-      .problem = problem(),
-      .parts = fitted,
+      .problem = fitted,
       .scenarios = {{broker_dies_scenario()}},
       .default_scenario = "worker-dies",
       .not_judged = {{{"QU-S12", "QU-L5"}, "one broker has no followers"},

@@ -1,6 +1,6 @@
 #include "problems/queue/engine/scenarios.hpp"
 
-#include "problems/queue/scenarios/cast.hpp"
+#include "problems/queue/cast.hpp"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,6 @@
 #include <array>
 #include <charconv>
 #include <memory>
-#include <set>
 #include <span>
 #include <sstream>
 #include <string>
@@ -82,7 +81,6 @@ Cast slowed(Cast cast) {
 
 // With each word such as 700ms made longer. A scenario does not own its texts, so they are kept.
 std::string_view slowed(std::string_view text) {
-  static std::set<std::string> kept;
   std::istringstream words{std::string(text)};
   std::string slow;
   for (std::string word; words >> word;) {
@@ -92,7 +90,7 @@ std::string_view slowed(std::string_view text) {
     if (!slow.empty()) slow += ' ';
     slow += rest.starts_with("ms") ? fmt::format("{}{}", number * slowdown, rest) : word;
   }
-  return *kept.insert(slow).first;
+  return kept_for_ever(std::move(slow));
 }
 
 Scenario& find_in(std::vector<Scenario>& all, std::string_view name) {
@@ -100,15 +98,6 @@ Scenario& find_in(std::vector<Scenario>& all, std::string_view name) {
       std::find_if(all.begin(), all.end(), [&](const Scenario& one) { return one.name == name; });
   DSYS_ASSERT(found != all.end());
   return *found;
-}
-
-// A cast is a plain function, which captures nothing: each scenario needs one of its own.
-template <std::size_t place = 0>
-void slow_casts_down(std::vector<Scenario>& all) {
-  find_in(all, stagings[place].scenario).cast = [](const Implementation& nodes, unsigned count) {
-    return slowed(problem::scenario_named(parts(), stagings[place].scenario).cast(nodes, count));
-  };
-  if constexpr (place + 1 < stagings.size()) slow_casts_down<place + 1>(all);
 }
 
 // --- What is told otherwise ---
@@ -124,10 +113,9 @@ void retell_worker_dies(Scenario& scenario) {
     if (const auto* const one = output_of<Processed>(event)) roles["worker"] = one->member;
   };
   scenario.cast = [](const Implementation& consumers, unsigned count) {
-    return slowed(cast_of(consumers, {.under_test = Role::consumer,
-                                      .consumers = count,
-                                      .clients = {{.records = 5, .keys = 1}},
-                                      .store = {.work_time = 70ms, .tells = true}}));
+    return slowed(cast_of(
+        consumers, count,
+        {.clients = {{.records = 5, .keys = 1}}, .store = {.work_time = 70ms, .tells = true}}));
   };
 }
 
@@ -147,39 +135,39 @@ Staging staging_of(std::string_view scenario) {
 }
 
 std::vector<Scenario> scenarios_for_kafka() {
-  std::vector<Scenario> all = parts().scenarios;
+  std::vector<Scenario> all = problem().scenarios;
   for (const Staging& staging : stagings) {
     Scenario& one = find_in(all, staging.scenario);
     one.title = slowed(one.title);
     one.length *= slowdown;
     for (std::string_view& step : one.script) step = slowed(step);
+    one.cast = [quick = one.cast](const Implementation& players, unsigned nodes) {
+      return slowed(quick(players, nodes));
+    };
   }
-  slow_casts_down(all);
   retell_worker_dies(find_in(all, "worker-dies"));
   retell_storm(find_in(all, "storm"));
   return all;
 }
 
 Scenario broker_dies_scenario() {
-  return judged(
-      {.id = "QU-SC10",
-       .name = "broker-dies",
-       .title = "the broker is killed when it has stored a record, and its answer is lost",
-       .look_for = "the new process knows the repeated record, from its log on the disk",
-       .nodes = 1,
-       .nodes_max = 1,
-       .length = 30s,
-       .link = {.delay = sim::Delay::fixed(1ms)},
-       .script = {"when b1 sends ProduceReply status=ok offset=3 lose-message", "crash b1",
-                  "after 500ms restart b1",
-                  "when b1 sends ProduceReply status=ok offset=7 say all 8 records are stored"},
-       .cast =
-           [](const Implementation& producers, unsigned /*count*/) {
-             return slowed(cast_of(
-                 producers,
-                 {.under_test = Role::producer, .consumers = 0, .clients = {{.records = 8}}}));
-           }},
-      {"QU-W1", "QU-W5"});
+  return {
+      .id = "QU-SC10",
+      .name = "broker-dies",
+      .title = "the broker is killed when it has stored a record, and its answer is lost",
+      .look_for = "the new process knows the repeated record, from its log on the disk",
+      .nodes = 1,
+      .nodes_max = 1,
+      .length = 30s,
+      .link = {.delay = sim::Delay::fixed(1ms)},
+      .script = {"when b1 sends ProduceReply status=ok offset=3 lose-message", "crash b1",
+                 "after 500ms restart b1",
+                 "when b1 sends ProduceReply status=ok offset=7 say all 8 records are stored"},
+      .properties = check::ids_of(properties(), check::PropertyKind::always, {"QU-W1", "QU-W5"}),
+      .cast = [](const Implementation& producers, unsigned count) {
+        return slowed(
+            cast_of(producers, count, {.under_test = Role::producer, .clients = {{.records = 8}}}));
+      }};
 }
 
 }  // namespace dsys::queue

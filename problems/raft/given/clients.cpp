@@ -38,7 +38,7 @@ void Client::handle(RaftContext& context, const NextOperation& /*timer*/) {
 void Client::handle(RaftContext& context, const RequestTimeout& /*timer*/) {
   if (!outstanding) return;
   if (tells) context.note("hears nothing from {}: tries another server", servers[target]);
-  if (follows_hints) target = (target + 1) % servers.size();
+  target = (target + 1) % servers.size();
   ask_again(context);
 }
 
@@ -46,12 +46,10 @@ void Client::handle(RaftContext& context, NodeId /*from*/, const ClientReply& me
   const bool is_expected = outstanding && message.serial == serial;
   if (!is_expected) return;  // the answer to a retry that was answered before
   if (message.status == Status::ok) return take_answer(context, message);
-  if (follows_hints) {
-    const auto hinted =
-        message.leader ? std::find(servers.begin(), servers.end(), *message.leader) : servers.end();
-    target = hinted == servers.end() ? (target + 1) % servers.size()
-                                     : static_cast<std::size_t>(hinted - servers.begin());
-  }
+  const auto hinted =
+      message.leader ? std::find(servers.begin(), servers.end(), *message.leader) : servers.end();
+  target = hinted == servers.end() ? (target + 1) % servers.size()
+                                   : static_cast<std::size_t>(hinted - servers.begin());
   context.set_timer(NextOperation{}, 10ms);  // not at once: an election may be on
 }
 

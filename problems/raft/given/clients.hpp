@@ -33,8 +33,7 @@ struct Client {
   Duration first_after = 400ms;  // by then there is usually a leader
   Duration pause_between = 50ms;
   Duration request_timeout = 200ms;
-  bool follows_hints = true;  // false: stays with its first server, as a client of one side would
-  bool tells = false;         // whether its requests are part of the story
+  bool tells = false;  // whether its requests are part of the story
 
   // --- Its memory; a client never crashes ---
   std::uint64_t serial = 0;
@@ -54,7 +53,7 @@ struct Client {
   std::optional<Request> next_request(RaftContext& context) const;
 };
 DSYS_DESCRIBE(Client, servers, requests, random_requests, random_keys, first_after, pause_between,
-              request_timeout, follows_hints, tells, serial, outstanding, target)
+              request_timeout, tells, serial, outstanding, target)
 
 // Asks every server, at one moment, to hand its leadership to one of them. Only the leader heeds.
 struct Operator {

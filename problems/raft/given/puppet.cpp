@@ -78,7 +78,7 @@ void Puppet::on_message(RaftContext& context, NodeId from, const Message& messag
 
 void Puppet::handle(RaftContext& context, NodeId from, const PreVote& message) {
   asked_term = message.term;
-  if (grants_pre_votes) context.send(from, PreVoteReply{current_term, message.term, true});
+  context.send(from, PreVoteReply{current_term, message.term, true});
 }
 
 void Puppet::handle(RaftContext& context, NodeId from, const RequestVote& message) {

@@ -30,10 +30,9 @@ struct Puppet {
   using Message = RaftProtocol::Message;
 
   // --- Given at the start ---
-  std::vector<Act> acts;         // in the order of their times
-  Log log;                       // what its disk has
-  bool grants_pre_votes = true;  // to everybody
-  Term votes_until = 0;          // it votes up to this term, for whoever asks first
+  std::vector<Act> acts;  // in the order of their times
+  Log log;                // what its disk has
+  Term votes_until = 0;   // it votes up to this term, for whoever asks first
   // It follows whoever sends it entries, in this time, and confirms no further than this; beyond it
   // says nothing.
   Duration confirms_from{};
@@ -61,7 +60,7 @@ struct Puppet {
   void wait_for_next_act(RaftContext& context) const;
   void remember(RaftContext& context, Term term, std::optional<NodeId> vote);
 };
-DSYS_DESCRIBE(Puppet, acts, log, grants_pre_votes, votes_until, confirms_from, confirms_until,
-              confirms_to, hints, current_term, voted_for, asked_term, next_act)
+DSYS_DESCRIBE(Puppet, acts, log, votes_until, confirms_from, confirms_until, confirms_to, hints,
+              current_term, voted_for, asked_term, next_act)
 
 }  // namespace dsys::raft

@@ -2,8 +2,9 @@
 
 #include "problems/service/engine/registry_seat.hpp"
 #include "problems/service/engine/scenarios.hpp"
-#include "problems/service/scenarios/cast.hpp"
+#include "problems/service/parts.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -47,7 +48,10 @@ class RegistryVenue final : public live::Venue {
 
 std::vector<live::SetAside> not_played_on_etcd() {
   live::SetAside of_registries{.why = "it tests the registry that etcd replaces"};
-  for (const Scenario& one : registry_scenarios()) of_registries.names.push_back(one.name);
+  for (const Scenario& one : problem().scenarios) {
+    const bool judges_registry = std::ranges::count(one.properties, "SV-S1") > 0;
+    if (judges_registry) of_registries.names.push_back(one.name);
+  }
   return {of_registries,
           {{"day"}, "etcd does not come back empty"},
           {{"thinning"}, "it needs leases of 400 ms, and etcd's last 2 s at least"},
@@ -83,7 +87,6 @@ std::vector<live::RealFlaw> real_flaws() {
 const live::Engine& engine() {
   static const live::Engine on_etcd{
       .problem = problem(),
-      .parts = parts(),
       .members = {1, 3},
       .takes_endpoints = true,
       .scenarios = etcd_scenarios(),

@@ -6,8 +6,8 @@
 #include "common/core/numbers.hpp"
 #include "common/screen/terminal.hpp"
 #include "common/trace/value_text.hpp"
+#include "problems/transactions/cast.hpp"
 #include "problems/transactions/exhibit/verbs.hpp"
-#include "problems/transactions/scenarios/cast.hpp"
 
 #include <fmt/format.h>
 
@@ -31,7 +31,7 @@ constexpr Duration run_length = 9s;
 constexpr unsigned transfers_each = 12;  // and a read of all accounts after every second
 
 std::vector<Transfer> transfers_of(unsigned client) {
-  const std::vector<NodeId> all = bank_config(servers_asked).participants;
+  const std::vector<NodeId> all = participants_among(servers_asked);
   Transfer read;
   for (const NodeId one : all) read.changes.push_back({one, "a1", 0});
   std::vector<Transfer> wanted;
@@ -44,16 +44,13 @@ std::vector<Transfer> transfers_of(unsigned client) {
   return wanted;
 }
 
-Cast rich_bank(const Servers& implementation, unsigned /*nodes*/) {
-  BankConfig config = bank_config(servers_asked);
-  config.opening_balance = opening_balance;
-  Cast cast = cast_of(implementation, config);
+Cast rich_bank(const Implementation& players, unsigned /*nodes*/) {
+  Play play{.config = {.opening_balance = opening_balance}};
   for (unsigned i = 0; i < clients_asking; ++i) {
-    cast = with_client(
-        std::move(cast),
+    play.clients.push_back(
         {.transfers = transfers_of(i), .first_after = 20ms + i * 3ms, .pause_between = 5ms});
   }
-  return cast;
+  return cast_of(players, servers_asked, play);
 }
 
 // Two records an operation. What a transfer has written is known with its answer, and then told in
@@ -62,7 +59,7 @@ class Recorder final : public Observer {
  public:
   Recorder() {
     Operations opening;
-    for (const NodeId one : bank_config(servers_asked).participants)
+    for (const NodeId one : participants_among(servers_asked))
       opening.push_back({"w", one, opening_balance});
     records_.push_back({0, "invoke", opening});
     records_.push_back({0, "ok", opening});
@@ -152,8 +149,8 @@ void write_history(const problem::OwnValues& values, bool /*json*/, screen::Term
                                .length = run_length,
                                .cast = rich_bank};
   Recorder recorder;
-  parts().run(
-      scenario, problem::implementation_of(parts(), protocol), {},
+  problem().run(
+      scenario, problem::implementation_of(problem(), protocol), {},
       {.seed = parse_whole("--seed", problem::last_value(values, "seed", "1"), 0, UINT32_MAX),
        .faults = problem::all_values(values, "fault")},
       {&recorder});

@@ -110,7 +110,7 @@ struct EpochChanges {
 }  // namespace
 
 std::vector<check::Property> properties_with_allowances() {
-  std::vector<check::Property> all = parts().properties;
+  std::vector<check::Property> all = problem().properties;
   for (const std::string_view id : {own_znode_only, no_lost_wake_up, timed_acquisition}) {
     check::allow(all, id, Patient{});
   }

@@ -1,9 +1,9 @@
 #include "problems/zklock/engine/engine.hpp"
 
+#include "problems/zklock/cast.hpp"
 #include "problems/zklock/engine/allowances.hpp"
 #include "problems/zklock/engine/seat.hpp"
 #include "problems/zklock/properties/judges.hpp"
-#include "problems/zklock/scenarios/cast.hpp"
 
 #include <memory>
 #include <optional>
@@ -49,7 +49,7 @@ class ZooKeeperVenue final : public live::Venue {
 
 // n1 works for longer than its session lasts; the others wait. The session leaves a busy machine
 // the time for an election.
-Cast owner_at_work(const Players& implementation, unsigned nodes) {
+Cast owner_at_work(const Implementation& implementation, unsigned nodes) {
   auto all = clients(nodes, 500ms, {.session_timeout = 8s});
   all[0].increments = 5;
   all[0].work = 2s;
@@ -68,7 +68,8 @@ Scenario leader_dies_scenario() {
       .link = {.delay = sim::Delay::fixed(5ms)},
       .script = {"when n1 emits Acquired say n1 has work for 10 s; its session lasts 8 s",
                  "after 1500ms crash leader"},
-      .properties = safety_and({"ZK-W2", "ZK-W8", "ZK-W11"}),
+      .properties =
+          check::ids_of(properties(), check::PropertyKind::always, {"ZK-W2", "ZK-W8", "ZK-W11"}),
       .cast = owner_at_work};
 }
 
@@ -79,14 +80,14 @@ bool needs_ensemble(const Scenario& scenario) {
 
 std::vector<live::RealScenario> ensemble_scenarios() {
   std::vector<live::RealScenario> all{{leader_dies_scenario(), ensemble_size}};
-  for (const Scenario& one : parts().scenarios) {
+  for (const Scenario& one : problem().scenarios) {
     if (needs_ensemble(one)) all.push_back({one, ensemble_size});
   }
   return all;
 }
 
-problem::Parts parts_for_any_size() {
-  problem::Parts real = parts();
+problem::Problem problem_for_any_size() {
+  problem::Problem real = problem();
   std::erase_if(real.scenarios, needs_ensemble);
   real.properties = properties_with_allowances();
   return real;
@@ -136,10 +137,9 @@ std::vector<live::RealFlaw> real_flaws() {
 }  // namespace
 
 const live::Engine& engine() {
-  static const problem::Parts real_parts = parts_for_any_size();
+  static const problem::Problem real_problem = problem_for_any_size();
   static const live::Engine on_zookeeper{
-      .problem = problem(),
-      .parts = real_parts,
+      .problem = real_problem,
       .members = {1, ensemble_size},
       .takes_endpoints = true,
       .scenarios = ensemble_scenarios(),

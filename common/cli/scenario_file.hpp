@@ -1,0 +1,30 @@
+// Scenarios out of a user's file. Each is called what a command line must say to run it again:
+// FILE, or FILE:NAME if the file has several. All throw UsageError for what is wrong.
+#pragma once
+
+#include "common/cli/names.hpp"
+
+#include <string>
+#include <vector>
+
+namespace dsys::cli {
+
+// Whether --scenario means a file by this word. A built-in name goes first.
+bool names_scenario_file(const Problem& problem, const std::string& word);
+
+// The problem with the scenarios of that file, if the word means one.
+Problem with_scenario_file(Problem problem, const std::string& word);
+
+// What the word names in such a problem: all of a file, or one.
+std::vector<const Scenario*> scenarios_named(const Problem& problem, const std::string& word);
+const Scenario& one_scenario_named(const Problem& problem, const std::string& word);
+
+// What its author should know of a run, by the reference's; nothing if it is built in.
+void print_remarks(const Problem& problem, const Scenario& scenario,
+                   const check::RunOptions& options, Terminal& terminal);
+
+// The problem with a last stage that has a group for each scenario of these files. The reference
+// must earn its points: else it would accuse right programs.
+Problem with_own_stage(Problem problem, const std::vector<std::string>& words);
+
+}  // namespace dsys::cli

@@ -1,0 +1,127 @@
+#include "common/problem/rubric_text.hpp"
+
+#include "common/core/error.hpp"
+#include "common/core/numbers.hpp"
+#include "common/core/statements.hpp"
+#include "common/core/suggestion.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+#include <vector>
+
+namespace dsys::problem {
+namespace {
+
+using check::Mishap;
+
+class RubricReader {
+ public:
+  explicit RubricReader(const Problem& problem) : problem_(problem) {
+    for (const Mishap one : check::all_mishaps()) faults_.push_back({to_string(one), {one}});
+  }
+
+  study::Rubric read(const std::vector<Statement>& lines) {
+    for (const Statement& line : lines) line.blamed_for([&] { take(line.word, line.rest); });
+    return std::move(rubric_);
+  }
+
+ private:
+  struct Faults {
+    std::string_view name;
+    std::vector<Mishap> mishaps;
+  };
+
+  void take(std::string_view word, std::string_view rest) {
+    if (word == "stage") {
+      rubric_.stages.push_back({.title = rest});
+    } else if (word == "group") {
+      last(rubric_.stages, "stage").groups.push_back({.id = take_until(rest, ':'), .name = rest});
+    } else if (word == "points") {
+      group().checks.push_back(check_written(rest));
+    } else if (word == "drill") {
+      add_drills(rest, last(group().checks, "points"));
+    } else if (word == "search") {
+      auto& searches = last(group().checks, "points").searches;
+      while (!rest.empty()) searches.push_back(exploration(take_until(rest, ' ')));
+    } else if (word == "hint") {
+      (group().hint.empty() ? group().hint : group().second_hint) = rest;
+    } else if (word == "read") {
+      group().section = rest;
+    } else if (word == "broken") {
+      rubric_.hints.push_back({.property = property(take_until(rest, ':')), .text = rest});
+
+    } else if (word == "measure") {
+      rubric_.efficiency_scenario = scenario(rest);
+    } else {
+      refuse_choice(
+          "the first word", word,
+          {"stage", "group", "points", "drill", "search", "hint", "read", "broken", "measure"});
+    }
+  }
+
+  // "8 for CP-S1 CP-S7 seeing CP-W1 in two-writers half-cut"
+  study::Check check_written(std::string_view rest) const {
+    study::Check made{
+        .points = static_cast<unsigned>(parse_whole("points", take_until(rest, ' '), 0, 100))};
+    std::string_view clause;
+    while (!rest.empty()) {
+      const std::string_view word = take_until(rest, ' ');
+      if (word == "for" || word == "seeing" || word == "in") {
+        clause = word;
+      } else if (clause == "in") {
+        made.scenarios.push_back(scenario(word));
+      } else {
+        (clause == "seeing" ? made.witnesses : made.properties).push_back(property(word));
+      }
+    }
+    return made;
+  }
+
+  // "two-writers two-carts: messages, power loss"
+  void add_drills(std::string_view rest, study::Check& into) const {
+    std::string_view names = take_until(rest, ':');
+    while (!names.empty())
+      into.drills.push_back({scenario(take_until(names, ' ')), mishaps_of(rest)});
+  }
+
+  std::vector<Mishap> mishaps_of(std::string_view words) const {
+    std::vector<Mishap> all;
+    do {
+      const Faults& named = chosen_row("fault", take_until(words, ','), faults_, &Faults::name);
+      all.insert(all.end(), named.mishaps.begin(), named.mishaps.end());
+    } while (!words.empty());
+    return all;
+  }
+
+  std::string_view scenario(std::string_view word) const {
+    return chosen_row("scenario", word, problem_.scenarios, &sim::Scenario::name).name;
+  }
+  std::string_view exploration(std::string_view word) const {
+    return chosen_row("search", word, problem_.explorations, &search::Exploration::name).name;
+  }
+  std::string_view property(std::string_view id) const { return property_named(problem_, id).id; }
+
+  template <typename Row>
+  static Row& last(std::vector<Row>& rows, std::string_view word) {
+    if (rows.empty()) throw UsageError(fmt::format("a line `{}` must stand before it", word));
+    return rows.back();
+  }
+  study::Group& group() { return last(last(rubric_.stages, "stage").groups, "group"); }
+
+  const Problem& problem_;
+  study::Rubric rubric_;
+  std::vector<Faults> faults_{
+      {"none", {}},
+      {"all", check::all_mishaps()},
+      {"messages", {Mishap::lost, Mishap::repeated, Mishap::late}},
+      {"servers", {Mishap::crash, Mishap::power_loss, Mishap::blackout, Mishap::pause}}};
+};
+
+}  // namespace
+
+study::Rubric read_rubric(const Problem& problem, std::string_view file, std::string_view text) {
+  return RubricReader(problem).read(statements_of(file, text));
+}
+
+}  // namespace dsys::problem

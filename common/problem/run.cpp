@@ -1,0 +1,94 @@
+// Who plays in a run of a problem, what is judged, and what is recorded.
+#include "common/bridge/core.hpp"
+#include "common/bridge/process_node.hpp"
+#include "common/bridge/serve.hpp"
+#include "common/check/answer.hpp"
+#include "common/core/assert.hpp"
+#include "common/problem/problem.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::problem {
+
+// If nothing is named, what the scenario says. Who promises less is judged by less.
+std::vector<std::string_view> judged_by(const Problem& problem, const sim::Scenario& scenario,
+                                        const RunRequest& request) {
+  auto ids = request.properties.empty() ? scenario.properties : request.properties;
+  const Alternative* const other = find_alternative(problem, request.variant.value_or(""));
+  if (other == nullptr) return ids;
+  const auto& promised = other->promises;
+  std::erase_if(ids, [&](std::string_view id) {
+    return std::find(promised.begin(), promised.end(), id) == promised.end();
+  });
+  return ids;
+}
+
+std::vector<check::Property> properties_named(const std::vector<check::Property>& all,
+                                              const std::vector<std::string_view>& ids) {
+  std::vector<check::Property> named;
+  for (const std::string_view id : ids) {
+    const auto found = std::find_if(all.begin(), all.end(),
+                                    [&](const check::Property& one) { return one.text.id == id; });
+    DSYS_ASSERT(found != all.end());
+    named.push_back(*found);
+  }
+  return named;
+}
+
+Implementation implementation_of(const Problem& problem, std::string_view variant) {
+  if (variant.empty()) return problem.reference;
+  if (const Alternative* const other = find_alternative(problem, variant)) return other->nodes;
+  const check::Flaw* const found = find_flaw(problem, variant);
+  DSYS_ASSERT(found != nullptr);
+  return found->implementation;
+}
+
+Implementation beside_given_parts(const Problem& problem, const Implementation& program) {
+  return Implementation([given = problem.reference, program](NodeId self, const Value& config) {
+    return is_under_test(self) ? program.make(self, config) : given.make(self, config);
+  });
+}
+
+Implementation implementation_of(const Problem& problem, const RunRequest& request) {
+  if (!request.program) return implementation_of(problem, request.variant.value_or(""));
+  return beside_given_parts(problem,
+                            bridge::process_implementation(request.program, *problem.all_types));
+}
+
+Recording Problem::run(const RunRequest& request) const {
+  const sim::Scenario& scenario = scenario_named(*this, request.scenario);
+  const Implementation implementation = implementation_of(*this, request);
+  const auto judged = properties_named(properties, judged_by(*this, scenario, request));
+  trace::Recorder recorder(request.record);
+  check::EfficiencyMeter meter(mark_operation);
+  std::vector<Observer*> observers;
+  if (request.record != trace::Detail::nothing) observers.push_back(&recorder);
+  if (request.observer != nullptr) observers.push_back(request.observer);
+  if (request.measures) observers.push_back(&meter);
+  const auto fate = request.measures && make_fate != nullptr ? make_fate() : nullptr;
+  if (fate != nullptr) observers.push_back(fate.get());
+  const auto metrics = request.measures && make_metrics != nullptr ? make_metrics() : nullptr;
+  if (metrics != nullptr) observers.push_back(metrics.get());
+  check::Answer answer(scenario.answer);
+  if (!scenario.answer.empty()) observers.push_back(&answer);
+  Recording recording;
+  std::optional<bridge::OneCore> core;
+  if (request.program) core.emplace();
+  recording.result = run(scenario, implementation, judged, request.options, observers);
+  recording.efficiency = meter.measured();
+  if (fate != nullptr) recording.fate = fate->text();
+  if (metrics != nullptr) recording.metrics = metrics->text();
+  recording.entries = recorder.take();
+  recording.answer = answer.text();
+  return recording;
+}
+
+void Problem::serve(const check::Flaw* flaw, std::istream& input, std::ostream& output) const {
+  bridge::serve(flaw == nullptr ? reference : flaw->implementation, *all_types, input, output);
+}
+
+}  // namespace dsys::problem

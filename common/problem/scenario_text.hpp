@@ -1,0 +1,30 @@
+// Scenarios and searches out of a text: a problem's scenarios.txt, or a file of a user's.
+// `dsys help scenarios` has the form, problems/README.md that of searches. A wrong line is a
+// UsageError that names it.
+#pragma once
+
+#include "common/problem/problem.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::problem {
+
+struct Repertory {
+  std::vector<sim::Scenario> scenarios;
+  std::vector<search::Exploration> explorations;
+};
+
+// They point into the text and the file's name. Casts and scripts are read only when they are run,
+// or checked.
+Repertory read_scenarios(const Problem& problem, std::string_view file, std::string_view text);
+
+// Whether its cast can be made, and its script and its answer name only what there is.
+void check_written(const Problem& problem, const sim::Scenario& scenario);
+void check_written(const Problem& problem, const search::Exploration& exploration);
+
+// A file that has this scenario alone.
+std::string scenario_text(const sim::Scenario& scenario);
+
+}  // namespace dsys::problem

@@ -1,0 +1,33 @@
+// Who takes part in a scenario: the replicas n1, n2, ..., and the clients c1, c2, ...
+#pragma once
+
+#include "problems/cap/given/client.hpp"
+#include "problems/cap/parts.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace dsys::cap {
+
+struct StorePlan {
+  Mode mode{};
+  std::optional<unsigned> copies{};  // only the first nodes keep copies; none: all
+};
+DSYS_DESCRIBE(StorePlan, mode, copies)
+
+struct Crowd {
+  std::uint32_t wishes = 25;
+  Time last_look{};
+};
+DSYS_DESCRIBE(Crowd, wishes, last_look)
+
+struct Play {
+  StorePlan store{};
+  std::vector<Client> clients{};
+  std::optional<Crowd> crowd{};
+};
+
+Cast cast_of(const Implementation& players, unsigned nodes, const Play& play);
+
+}  // namespace dsys::cap
