@@ -1,0 +1,36 @@
+// What must hold, judged from outside.
+#include "common/check/judging.hpp"
+#include "problems/newproblem/parts.hpp"
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <set>
+#include <vector>
+
+namespace dsys::newproblem {
+namespace {
+
+struct NoNumberTwice {
+  std::set<Number> sent{};
+
+  check::Reason observe(const Event& event) {
+    const auto* const ticket = check::sent<Ticket>(event);
+    if (ticket == nullptr || sent.insert(ticket->number).second) return std::nullopt;
+    return fmt::format("{} hands out ticket {} a second time", event.node, ticket->number);
+  }
+};
+
+}  // namespace
+
+std::vector<Property> properties() {
+  return {check::always<NoNumberTwice>({.id = "NP-S1",
+                                        .name = "Unique numbers",
+                                        .sentence = "No number is handed out twice.",
+                                        .source = "the question"}),
+          check::seen<Served>(
+              "NP-W1", "tickets are handed out", "A client gets a ticket.",
+              [](NodeId client, const Served&) { return fmt::format("{} is served", client); })};
+}
+
+}  // namespace dsys::newproblem
