@@ -14,6 +14,6 @@ namespace dsys::bridge {
 // Starts a program and gives its keeper, a child of this process. Throws NotJudged if no process
 // can be made, ProgramError if the command is too long.
 pid_t launch(const std::vector<std::string>& words, const std::string& directory,
-             const Limits& limits, int core, const Streams& streams);
+             const Limits& limits, int core, unsigned hash_seed, const Streams& streams);
 
 }  // namespace dsys::bridge

@@ -22,10 +22,11 @@ namespace dsys::bridge {
 Talk::Talk(const Player& player, const ProtocolTypes& protocol, const Introduction& introduction)
     : player_(player), protocol_(protocol), self_(introduction.self) {
   const std::string line = init_line(introduction);
-  program_ = player.idle->take();
+  const auto hash_seed = static_cast<unsigned>(introduction.life % hash_seeds);
+  program_ = player.idle->take(hash_seed);
   if (program_ != nullptr && lives_on(line)) return;
   guarded(line, [&] {
-    program_ = std::make_unique<Program>(player.command, player.limits);
+    program_ = std::make_unique<Program>(player.command, player.limits, hash_seed);
     begin(line);
   });
 }
@@ -160,9 +161,10 @@ class Bulk {
 // What the programs of one run share.
 struct Company {
   std::vector<NodeId> nodes;
-  std::uint64_t answered = 0;  // bytes
-  Duration waited{};           // for answers
-  Bulk bulk;                   // of the answers beyond half of what is allowed
+  std::optional<std::uint64_t> life;  // the latest; the first follows from the seed of the run
+  std::uint64_t answered = 0;         // bytes
+  Duration waited{};                  // for answers
+  Bulk bulk;                          // of the answers beyond half of what is allowed
 };
 
 class ProcessNode final : public Node {
@@ -175,13 +177,15 @@ class ProcessNode final : public Node {
         config_(std::move(config)) {}
 
   void on_start(AnyContext& context, std::span<const SharedValue> disk) override {
+    company_->life = company_->life ? *company_->life + 1 : context.seed();
     talk_.emplace(*player_, protocol_,
                   Introduction{.self = context.self(),
                                .nodes = company_->nodes,
                                .role = player_->role,
                                .config = config_,
                                .seed = context.seed(),
-                               .wall_clock = context.wall_clock()});
+                               .wall_clock = context.wall_clock(),
+                               .life = *company_->life});
     ask(context, start_line(context, disk));
   }
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override {

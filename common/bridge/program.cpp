@@ -90,14 +90,14 @@ std::vector<std::string> split_words(const std::string& words) {
 
 }  // namespace
 
-Program::Program(const Command& command, const Limits& limits)
-    : limits_(limits), core_(core_of_this_thread()) {
+Program::Program(const Command& command, const Limits& limits, unsigned hash_seed)
+    : limits_(limits), core_(core_of_this_thread()), hash_seed_(hash_seed) {
   const std::vector<std::string> words = split_words(command.words);
   if (words.empty()) throw ProgramError("does not start: the command is empty");
   Pipe input;
   Pipe output;
   Pipe errors;
-  keeper_ = launch(words, command.directory, limits_, core_,
+  keeper_ = launch(words, command.directory, limits_, core_, hash_seed_,
                    {input.read_end(), output.write_end(), errors.write_end()});
   input_ = input.keep_write_end();
   output_ = output.keep_read_end();
@@ -281,7 +281,7 @@ void Program::forget_last_words() {
 
 unsigned runs_at_once_max() {
   constexpr rlim_t for_ourselves = 32;
-  constexpr rlim_t for_a_run = 32;  // three for each program, of some ten
+  constexpr rlim_t for_a_run = 48;  // three for each program, of some ten and those that are idle
   rlimit files{};
   if (getrlimit(RLIMIT_NOFILE, &files) != 0) return 1;
   const rlim_t runs =
@@ -289,11 +289,12 @@ unsigned runs_at_once_max() {
   return static_cast<unsigned>(std::clamp<rlim_t>(runs, 1, 256));
 }
 
-std::unique_ptr<Program> IdlePrograms::take() {
+std::unique_ptr<Program> IdlePrograms::take(unsigned hash_seed) {
   const std::scoped_lock lock(mutex_);
-  const auto found = std::find_if(
-      idle_.rbegin(), idle_.rend(),
-      [](const std::unique_ptr<Program>& one) { return one->core() == core_of_this_thread(); });
+  const auto found =
+      std::find_if(idle_.rbegin(), idle_.rend(), [&](const std::unique_ptr<Program>& one) {
+        return one->core() == core_of_this_thread() && one->hash_seed() == hash_seed;
+      });
   if (found == idle_.rend()) return nullptr;
   std::unique_ptr<Program> program = std::move(*found);
   idle_.erase(std::next(found).base());

@@ -55,11 +55,15 @@ struct Command {
   std::string directory;  // where it runs; empty: here
 };
 
+// Languages that hash texts anew in each process are told how, so that a run can be repeated. There
+// are few such seeds, since a process that lives more than once keeps its own.
+constexpr unsigned hash_seeds = 8;
+
 class Program {
  public:
   // Throws NotJudged if the machine has no process or no pipe left. A command that does not exist
-  // shows at the first question.
-  explicit Program(const Command& command, const Limits& limits = {});
+  // shows at the first question. The hash seed is below `hash_seeds`.
+  explicit Program(const Command& command, const Limits& limits = {}, unsigned hash_seed = 0);
   Program(const Program&) = delete;
   Program& operator=(const Program&) = delete;
   ~Program();  // kills it, and what it started
@@ -89,6 +93,7 @@ class Program {
   void forget_last_words();
 
   int core() const { return core_; }  // where it runs; -1: anywhere
+  unsigned hash_seed() const { return hash_seed_; }
 
  private:
   // Of the program's time, since a question.
@@ -109,6 +114,7 @@ class Program {
 
   Limits limits_;
   int core_;
+  unsigned hash_seed_;
   pid_t keeper_ = -1;  // its parent: see keeper.hpp
   int input_ = -1;     // we write, it reads
   int output_ = -1;    // it writes, we read
@@ -128,10 +134,10 @@ class Program {
 unsigned runs_at_once_max();
 
 // Processes between two lives: each has played a node to its end and waits for the next init. Given
-// to whoever runs on the same core. For several threads.
+// to whoever runs on the same core, and wants the same hash seed. For several threads.
 class IdlePrograms {
  public:
-  std::unique_ptr<Program> take();  // null if there is none
+  std::unique_ptr<Program> take(unsigned hash_seed);  // null if there is none
   void give(std::unique_ptr<Program> program);
 
  private:

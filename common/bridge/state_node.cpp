@@ -94,6 +94,7 @@ void Seat::introduce(const AnyContext& context) {
                    .config = config_,
                    .seed = context.seed(),
                    .wall_clock = context.wall_clock(),
+                   .life = node_number(context.self()),
                    .wants_state = true};
   talk_.emplace(*player_, protocol_, introduction_);
 }

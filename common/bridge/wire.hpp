@@ -25,6 +25,7 @@ struct Introduction {
   std::string config;  // JSON
   std::uint64_t seed = 0;
   WallTime wall_clock{};
+  std::uint64_t life = 0;    // those of one run follow each other; the hash seed comes from it
   bool wants_state = false;  // it is explored: its answers carry its state
 };
 

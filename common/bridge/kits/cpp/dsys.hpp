@@ -38,10 +38,12 @@
 // 1 and a text on standard error, which dsys shows. C++17 or later, POSIX, no other libraries.
 #pragma once
 
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
@@ -675,9 +677,10 @@ class Conversation {
       if (is_explored_ && !begins) restore(event);
     }
     play(event);
+    if (begins) return "{\"effects\":[],\"renews\":true}\n";
     std::string answer = "{\"effects\":[" + context_.effects_ + "]";
     if constexpr (detail::IsListed<Node>::value) {
-      if (is_explored_ && !begins) answer += ",\"state\":" + std::to_string(save());
+      if (is_explored_) answer += ",\"state\":" + std::to_string(save());
     }
     return answer + "}\n";
   }
@@ -753,23 +756,53 @@ class Conversation {
   std::map<std::string, std::size_t> numbers_;
 };
 
-// Plays a node until the input ends: the whole of your main.
+namespace detail {
+
+constexpr int life_over = 99;  // the exit status of a life that dsys has ended
+
+// Good until the next one; empty when the input has ended.
+inline std::string_view next_line() {
+  static char* line = nullptr;
+  static std::size_t capacity = 0;
+  const ssize_t length = getline(&line, &capacity, stdin);
+  if (length <= 0) return {};
+  return {line, static_cast<std::size_t>(length)};
+}
+
 template <typename Node>
-int run() {
-  char* line = nullptr;
-  std::size_t capacity = 0;
+int live(std::string_view line) {
   try {
     Conversation<Node> conversation;
-    for (;;) {
-      const ssize_t length = getline(&line, &capacity, stdin);
-      if (length <= 0) break;
-      detail::answer(conversation.answer_to({line, static_cast<std::size_t>(length)}));
+    for (; !line.empty(); line = next_line()) {
+      if (line == "{\"event\":\"end\"}\n") {
+        answer("{\"effects\":[]}\n");
+        _exit(life_over);
+      }
+      answer(conversation.answer_to(line));
     }
   } catch (const std::exception& error) {
     std::fprintf(stderr, "error: %s\n", error.what());
     return EXIT_FAILURE;
   }
-  std::free(line);
+  return EXIT_SUCCESS;
+}
+
+}  // namespace detail
+
+// Plays a node until the input ends: the whole of your main. Each life is a process of its own, made
+// from this one as it is before the first: that is quick, and no life knows anything of another.
+// Events that do not come from dsys, but from a file or from you in a debugger, are played here.
+template <typename Node>
+int run() {
+  const bool is_by_hand = isatty(STDIN_FILENO) != 0 || lseek(STDIN_FILENO, 0, SEEK_CUR) >= 0;
+  for (std::string_view line; !(line = detail::next_line()).empty();) {
+    const pid_t life = is_by_hand ? 0 : fork();
+    if (life <= 0) return detail::live<Node>(line);
+    int status = 0;
+    waitpid(life, &status, 0);
+    if (WIFSIGNALED(status)) std::raise(WTERMSIG(status));
+    if (WEXITSTATUS(status) != detail::life_over) return WEXITSTATUS(status);
+  }
   return EXIT_SUCCESS;
 }
 

@@ -12,7 +12,11 @@
 // dsys calls one handler at a time and waits for it: there is nothing to lock. A handler changes the
 // node's own fields and asks its Context for effects. It never sleeps and never reads the machine's
 // clock; time is virtual and stands still while a handler runs. What must survive a crash is written
-// with Context.Write: a crash ends the process, and a restart begins a new one.
+// with Context.Write: after a crash there is a new node.
+//
+// One process plays one life after the other, each with a node of its own. A package variable would
+// outlive a crash that way. So a program that has one, or packages of its own, gets a new process for
+// each life instead: the same grade, but several times slower.
 //
 // When dsys explores (dsys PROBLEM check --explore NAME --exec CMD), the library keeps a copy of the
 // node for each state that it was in, and puts it back before an event that belongs to that state. It
@@ -25,9 +29,14 @@ package main
 
 import (
 	"bufio"
+	"bytes"
+	"embed"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"io"
 	"math/rand"
 	"os"
@@ -36,6 +45,7 @@ import (
 	"sort"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 	"unsafe"
 )
@@ -61,7 +71,7 @@ type Value = any
 //		s.onRequestVote(context, from, m)
 //	}
 type Node interface {
-	// OnStart is called once in each life of the process. The disk has the records that survived,
+	// OnStart is called once in each life of the node. The disk has the records that survived,
 	// oldest first; it is empty at the first start.
 	OnStart(context *Context, disk []Value)
 
@@ -90,26 +100,12 @@ func Run(create func() Node) {
 			os.Exit(1)
 		}
 	}()
-	node := create()
-	context := &Context{}
-	var states *stateTable // when dsys explores
-	input := bufio.NewReaderSize(os.Stdin, 1<<16)
+	talk := conversation{create: create, renews: leavesNothing(create)}
+	input := bufio.NewReaderSize(pipe(syscall.Stdin), 1<<16)
 	for {
 		line, err := input.ReadBytes('\n')
 		if len(line) > 0 {
-			e := readEvent(line)
-			if e.Event == "init" && e.WantsState {
-				states = &stateTable{numbers: map[string]int{}, seed: e.Seed}
-			}
-			if states != nil && e.Event != "init" {
-				node = states.before(e, context, create)
-			}
-			context.play(node, e)
-			if states != nil && e.Event != "init" {
-				answerWith(context.effects, states.numberOf(node))
-			} else {
-				answerWith(context.effects, -1)
-			}
+			talk.answer(readEvent(line))
 		}
 		if errors.Is(err, io.EOF) {
 			return
@@ -263,6 +259,35 @@ func readEvent(line []byte) event {
 	return e
 }
 
+type conversation struct {
+	create  func() Node
+	renews  bool
+	node    Node
+	context *Context
+	states  *stateTable // when dsys explores
+}
+
+func (c *conversation) answer(e event) {
+	switch {
+	case e.Event == "init":
+		c.node, c.context, c.states = c.create(), &Context{}, nil
+		if e.WantsState {
+			c.states = &stateTable{numbers: map[string]int{}, seed: e.Seed}
+		}
+		c.context.play(c.node, e)
+		answerWith(nil, fmt.Sprintf(`,"renews":%t`, c.renews))
+	case e.Event == "end":
+		answerWith(nil, "")
+	case c.states == nil:
+		c.context.play(c.node, e)
+		answerWith(c.context.effects, "")
+	default:
+		c.node = c.states.before(e, c.context, c.create)
+		c.context.play(c.node, e)
+		answerWith(c.context.effects, fmt.Sprintf(`,"state":%d`, c.states.numberOf(c.node)))
+	}
+}
+
 func (c *Context) play(node Node, e event) {
 	c.effects = c.effects[:0]
 	c.now = time.Duration(e.NowNs)
@@ -289,23 +314,102 @@ func (c *Context) play(node Node, e event) {
 // Answers go where standard output went at the start. From then on standard output is standard
 // error, so that a forgotten fmt.Println ends up among the program's own words.
 var answers = func() *bufio.Writer {
-	protocol := os.Stdout
-	os.Stdout = os.Stderr
-	return bufio.NewWriterSize(protocol, 1<<16)
+	firstStdout, os.Stdout = os.Stdout, os.Stderr
+	return bufio.NewWriterSize(pipe(syscall.Stdout), 1<<16)
 }()
 
-// A state below 0 is none.
-func answerWith(effects []byte, state int) {
+var firstStdout *os.File // the collector would close it
+
+// A file that is waited for without the scheduler, which would wake another thread for each event.
+type pipe uintptr
+
+func (p pipe) Read(into []byte) (int, error) {
+	count, err := p.call(syscall.SYS_READ, into)
+	if count == 0 && err == nil {
+		return 0, io.EOF
+	}
+	return count, err
+}
+
+func (p pipe) Write(text []byte) (written int, err error) {
+	for count := 0; written < len(text) && err == nil; written += count {
+		count, err = p.call(syscall.SYS_WRITE, text[written:])
+	}
+	return written, err
+}
+
+func (p pipe) call(what uintptr, buffer []byte) (int, error) {
+	for {
+		count, _, err := syscall.RawSyscall(what, uintptr(p), uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer)))
+		if err == 0 {
+			return int(count), nil
+		}
+		if err != syscall.EINTR {
+			return 0, err
+		}
+	}
+}
+
+func answerWith(effects []byte, moreMembers string) {
 	answers.WriteString(`{"effects":[`)
 	answers.Write(effects)
 	answers.WriteString("]")
-	if state >= 0 {
-		fmt.Fprintf(answers, `,"state":%d`, state)
-	}
+	answers.WriteString(moreMembers)
 	answers.WriteString("}\n")
 	if err := answers.Flush(); err != nil {
 		panic(fmt.Errorf("cannot answer: %w", err))
 	}
+}
+
+// --- Lives ---
+
+//go:embed *.go
+var sources embed.FS
+
+// Whether all that the program can remember ends with its node.
+func leavesNothing(create func() Node) bool {
+	one, other := reflect.ValueOf(create()), reflect.ValueOf(create())
+	if one.Kind() == reflect.Pointer && one.Type().Elem().Size() > 0 && one.Pointer() == other.Pointer() {
+		return false
+	}
+	files, _ := sources.ReadDir(".")
+	for _, file := range files {
+		name := file.Name()
+		if name == "dsys.go" || name == "messages.go" || strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		text, _ := sources.ReadFile(name)
+		tree, err := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution)
+		if err != nil || hasVariables(tree) || importsOwnPackage(tree) {
+			return false
+		}
+	}
+	return true
+}
+
+func hasVariables(file *ast.File) bool {
+	for _, declaration := range file.Decls {
+		group, ok := declaration.(*ast.GenDecl)
+		if !ok || group.Tok != token.VAR {
+			continue
+		}
+		for _, one := range group.Specs {
+			if names := one.(*ast.ValueSpec).Names; len(names) > 1 || names[0].Name != "_" {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func importsOwnPackage(file *ast.File) bool {
+	build, _ := debug.ReadBuildInfo()
+	for _, one := range file.Imports {
+		if build == nil || strings.HasPrefix(one.Path.Value[1:], build.Main.Path+"/") {
+			return true
+		}
+	}
+	return false
 }
 
 // --- States, when dsys explores ---
@@ -511,21 +615,31 @@ var registered = map[string]reflect.Type{}
 
 // Gives a struct of the registered type that the value names.
 func decode(text json.RawMessage) Value {
-	var head struct {
-		Type string `json:"type"`
-	}
-	if err := json.Unmarshal(text, &head); err != nil {
-		panic(fmt.Errorf("cannot understand %.200s: %w", text, err))
-	}
-	kind, known := registered[head.Type]
+	name := typeNamedIn(text)
+	kind, known := registered[name]
 	if !known {
-		panic(fmt.Errorf("a value of type %s came in, but there was no Register(%s{})", head.Type, head.Type))
+		panic(fmt.Errorf("a value of type %s came in, but there was no Register(%s{})", name, name))
 	}
 	value := reflect.New(kind)
 	if err := json.Unmarshal(text, value.Interface()); err != nil {
 		panic(fmt.Errorf("a value does not fit the struct %s: %w", kind, err))
 	}
 	return value.Elem().Interface()
+}
+
+// dsys names it first.
+func typeNamedIn(text json.RawMessage) string {
+	if begin := []byte(`{"type":"`); bytes.HasPrefix(text, begin) {
+		name, _, _ := bytes.Cut(text[len(begin):], []byte(`"`))
+		return string(name)
+	}
+	var head struct {
+		Type string `json:"type"`
+	}
+	if err := json.Unmarshal(text, &head); err != nil {
+		panic(fmt.Errorf("cannot understand %.200s: %w", text, err))
+	}
+	return head.Type
 }
 
 // Appends a struct as an object that begins with its type.
