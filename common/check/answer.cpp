@@ -55,13 +55,8 @@ void Answer::check_words(sim::Vocabulary vocabulary) const {
 }
 
 void Answer::observe(const Event& event) {
-  const auto names = [](const std::string& word, NodeId node) {
-    return word.empty() || word == "*" || word == to_string(node);
-  };
   for (Hole& hole : holes_) {
-    const sim::Pattern& pattern = hole.event;
-    if (event.kind != pattern.kind || !sim::has_content(event, pattern)) continue;
-    if (!names(pattern.node, event.node) || !names(pattern.peer, event.peer)) continue;
+    if (!sim::is_meant_by(hole.event, event)) continue;
     ++hole.count;
     const bool is_picked = hole.kind == "last" || (hole.kind == "first" && hole.count == 1);
     if (is_picked) hole.found = told_of(event, hole.what);

@@ -4,9 +4,9 @@
 
 namespace dsys::check {
 
-bool Listener::heeds(EventKind kind, Moment moment) const {
+bool Listener::heeds(EventKind kind, Phase phase) const {
   const auto& [before, after, kinds] = interest_;
-  if (!(moment == Moment::before ? before : after)) return false;
+  if (!(phase == Phase::before ? before : after)) return false;
   return kinds.empty() || std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
 }
 

@@ -45,7 +45,7 @@ struct Ending {
 enum class Searched : bool { no, yes };
 
 // When an event is shown: before the facts have seen it, or after.
-enum class Moment : std::uint8_t { before, after };
+enum class Phase : std::uint8_t { before, after };
 
 class Clerk;
 
@@ -63,9 +63,10 @@ class Listener {
   Listener& operator=(const Listener&) = delete;
   virtual ~Listener() = default;
 
-  bool heeds(EventKind kind, Moment moment) const;
-  virtual Reason hear(const Event& event, Moment moment) = 0;
+  bool heeds(EventKind kind, Phase phase) const;
+  virtual Reason hear(const Event& event, Phase phase) = 0;
   virtual Reason finish(const Ending& /*ending*/) { return std::nullopt; }
+  virtual Duration waits_for() const { return {}; }
 
   // For a search; false from one that cannot do it. The other clerk has its facts already.
   virtual bool copy_to(Clerk& /*other*/) const { return false; }
@@ -142,9 +143,9 @@ struct Kept : Listener {
     return {};
   }
 
-  Reason hear(const Event& event, [[maybe_unused]] Moment moment) override {
+  Reason hear(const Event& event, [[maybe_unused]] Phase phase) override {
     if constexpr (looks_before) {
-      if (!looks_after || moment == Moment::before) {
+      if (!looks_after || phase == Phase::before) {
         return reason_of([&] { return state.observe_before(event); });
       }
     }
@@ -155,6 +156,11 @@ struct Kept : Listener {
   Reason finish([[maybe_unused]] const Ending& ending) override {
     if constexpr (requires { state.finish(ending); }) return state.finish(ending);
     return std::nullopt;
+  }
+
+  Duration waits_for() const override {
+    if constexpr (requires { &State::waits_for; }) return state.waits_for();
+    return {};
   }
 
   // Who only takes note returns nothing.

@@ -1,5 +1,8 @@
 #include "common/check/every_fault.hpp"
 
+#include "common/sim/script.hpp"
+#include "common/trace/value_text.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -15,33 +18,21 @@ struct MishapWord {
   std::string_view word;
 };
 
-constexpr std::array<MishapWord, 9> mishap_words{{{Mishap::lost, "lost"},
-                                                  {Mishap::repeated, "repeated"},
-                                                  {Mishap::late, "late"},
-                                                  {Mishap::crash, "crash"},
-                                                  {Mishap::power_loss, "power loss"},
-                                                  {Mishap::blackout, "blackout"},
-                                                  {Mishap::pause, "pause"},
-                                                  {Mishap::cut_off, "cut off"},
-                                                  {Mishap::broken_off, "broken off"}}};
+constexpr std::array<MishapWord, 12> mishap_words{{{Mishap::lost, "lost"},
+                                                   {Mishap::repeated, "repeated"},
+                                                   {Mishap::late, "late"},
+                                                   {Mishap::crash, "crash"},
+                                                   {Mishap::power_loss, "power loss"},
+                                                   {Mishap::blackout, "blackout"},
+                                                   {Mishap::pause, "pause"},
+                                                   {Mishap::cut_off, "cut off"},
+                                                   {Mishap::broken_off, "broken off"},
+                                                   {Mishap::doubled, "doubled"},
+                                                   {Mishap::overtaken, "overtaken"},
+                                                   {Mishap::unsynced, "unsynced"}}};
 
-bool can_strike(Mishap mishap, const Place& place) {
-  const bool is_input = place.kind == EventKind::deliver || place.kind == EventKind::timer;
-  switch (mishap) {
-    case Mishap::lost:
-    case Mishap::repeated:
-    case Mishap::late:
-    case Mishap::broken_off:
-      return place.kind == EventKind::send;
-    case Mishap::crash:
-    case Mishap::pause:
-    case Mishap::cut_off:
-      return is_input && is_under_test(place.node);
-    case Mishap::power_loss:
-    case Mishap::blackout:
-      return !is_input && is_under_test(place.node);
-  }
-  return false;
+Duration overtaken_by(const Patience& patience) {
+  return 3 * patience.short_time;
 }
 
 std::vector<std::string> faults_of(Mishap mishap, const Place& place, const Patience& patience) {
@@ -60,6 +51,12 @@ std::vector<std::string> faults_of(Mishap mishap, const Place& place, const Pati
       return {strike("repeat-message " + dsys::to_string(patience.long_time))};
     case Mishap::late:
       return {strike("delay-message " + dsys::to_string(patience.long_time))};
+    case Mishap::doubled:
+      return {strike("repeat-message 1ms")};
+    case Mishap::overtaken:
+      return {strike("delay-message " + dsys::to_string(overtaken_by(patience)))};
+    case Mishap::unsynced:
+      return with_remedy("crash " + node, patience.short_time, "restart " + node);
     case Mishap::crash:
       return with_remedy("crash " + node, patience.long_time, "restart " + node);
     case Mishap::power_loss:
@@ -92,6 +89,14 @@ std::string sentence_of(Mishap mishap, const Place& place, const Patience& patie
                          long_time);
     case Mishap::late:
       return fmt::format("the message that {} sends ({}) arrives {} late", node, where, long_time);
+    case Mishap::doubled:
+      return fmt::format("the message that {} sends ({}) arrives twice", node, where);
+    case Mishap::overtaken:
+      return fmt::format("the message that {} sends ({}) arrives {} late", node, where,
+                         dsys::to_string(overtaken_by(patience)));
+    case Mishap::unsynced:
+      return fmt::format("{} crashes between a write ({}) and its sync, and is back {} later", node,
+                         where, dsys::to_string(patience.short_time));
     case Mishap::crash:
       return fmt::format("{} crashes before it handles {}, for {}", node, where, long_time);
     case Mishap::power_loss:
@@ -115,18 +120,34 @@ std::string moment_of(const Place& place) {
                      place.type.empty() ? "" : " ", place.type);
 }
 
-std::string_view type_in(const Event& event) {
-  for (const AnyValue* const value : {event.message, event.timer, event.record, event.output}) {
-    if (value != nullptr) return value->type_name();
-  }
-  return {};
+// FNV-1a, going on from a hash: the same on every machine.
+std::uint64_t hashed_on(std::uint64_t hash, std::string_view text) {
+  for (const char letter : text) hash = (hash ^ static_cast<unsigned char>(letter)) * 0x100000001b3;
+  return hash;
+}
+
+void describe_place(const AnyValue& content, Place& place) {
+  place.type = content.type_name();
+  for_each_nested_field(content.value(), [&](std::string_view name, const Value& field) {
+    const TypeKind kind = field.type->kind;
+    const bool is_choice = kind == TypeKind::boolean || kind == TypeKind::enumeration;
+    if (!is_choice && kind != TypeKind::whole && kind != TypeKind::text) return;
+    std::string text;
+    append_text(text, field);
+    if (is_choice) {
+      place.choices = hashed_on(place.choices, text);
+    } else if (!text.empty() && text != "0") {
+      place.subjects |= std::uint64_t{1} << (hashed_on(hashed_on(0, name), text) % 61);
+    }
+  });
 }
 
 using Indexes = std::vector<std::size_t>;
+// By what happens, and its choices: a refusal is another moment than a consent.
+using Moments = std::map<std::pair<std::string_view, std::uint64_t>, Indexes>;
 
 // Shares out so many among the moments: whoever has fewer than its share leaves the rest to others.
-void add_shares(const std::map<std::string_view, Indexes>& moments, std::size_t left,
-                Indexes& chosen) {
+void add_shares(const Moments& moments, std::size_t left, Indexes& chosen) {
   std::vector<const Indexes*> by_count;
   by_count.reserve(moments.size());
   for (const auto& [moment, places] : moments) by_count.push_back(&places);
@@ -159,18 +180,55 @@ bool matters(EventKind kind) {
 }  // namespace
 
 void PlaceFinder::observe(const Event& event) {
-  if (event.kind == EventKind::write) written_[event.node] = type_in(event);
-  const bool is_message = event.kind == EventKind::send;
-  const bool concerns = is_under_test(event.node) || (is_message && is_under_test(event.peer));
-  if (concerns && matters(event.kind)) {
-    places_.push_back(
-        {.event = event.number,
-         .time = event.time,
-         .kind = event.kind,
-         .node = event.node,
-         .peer = event.peer,
-         .type = event.kind == EventKind::sync ? written_[event.node] : type_in(event)});
+  if (!matters(event.kind)) return;
+  const auto is_tried = [&](NodeId node) {
+    return is_under_test(node) && std::count(scripted_.begin(), scripted_.end(), node) == 0;
+  };
+  if (!is_tried(event.node) && !(event.kind == EventKind::send && is_tried(event.peer))) return;
+  if (event.kind == EventKind::write) written_[event.node] = event.record;
+  Place place{.event = event.number,
+              .time = event.time,
+              .kind = event.kind,
+              .node = event.node,
+              .peer = event.peer,
+              .is_scripted = is_under_test(event.node) && !is_tried(event.node)};
+  const AnyValue* const content =
+      event.kind == EventKind::sync ? written_[event.node].get() : sim::content_of(event);
+  if (content != nullptr) describe_place(*content, place);
+  places_.push_back(place);
+}
+
+bool can_strike(Mishap mishap, const Place& place, const Patience& patience) {
+  const bool is_input = place.kind == EventKind::deliver || place.kind == EventKind::timer;
+  const bool is_tried = is_under_test(place.node) && !place.is_scripted;
+  switch (mishap) {
+    case Mishap::lost:
+    case Mishap::repeated:
+    case Mishap::late:
+    case Mishap::doubled:
+    case Mishap::overtaken:
+      return place.kind == EventKind::send;
+    case Mishap::broken_off:
+      return place.kind == EventKind::send && patience.has_connections;
+    case Mishap::crash:
+    case Mishap::pause:
+    case Mishap::cut_off:
+      return is_input && is_tried;
+    case Mishap::power_loss:
+    case Mishap::blackout:
+      return !is_input && is_tried;
+    case Mishap::unsynced:
+      return place.kind == EventKind::write && is_tried;
   }
+  return false;
+}
+
+Misfortune misfortune_at(const Place& place, Mishap mishap, const Patience& patience) {
+  return {.mishap = mishap,
+          .faults = faults_of(mishap, place, patience),
+          .sentence = sentence_of(mishap, place, patience),
+          .moment = moment_of(place),
+          .place = place};
 }
 
 std::string_view to_string(Mishap mishap) {
@@ -191,12 +249,8 @@ std::vector<Misfortune> misfortunes(std::span<const Place> places, std::span<con
   std::vector<Misfortune> all;
   for (const Mishap mishap : mishaps) {
     for (const Place& place : places) {
-      const bool can_be = mishap != Mishap::broken_off || patience.has_connections;
-      if (!can_be || !can_strike(mishap, place)) continue;
-      all.push_back({.mishap = mishap,
-                     .faults = faults_of(mishap, place, patience),
-                     .sentence = sentence_of(mishap, place, patience),
-                     .moment = moment_of(place)});
+      if (can_strike(mishap, place, patience))
+        all.push_back(misfortune_at(place, mishap, patience));
     }
   }
   return all;
@@ -207,9 +261,10 @@ std::vector<Misfortune> spread(const std::vector<Misfortune>& all, std::size_t m
   for (auto first = all.begin(); first != all.end();) {
     const auto end = std::find_if(
         first, all.end(), [&](const Misfortune& one) { return one.mishap != first->mishap; });
-    std::map<std::string_view, Indexes> moments;
+    Moments moments;
     for (auto one = first; one != end; ++one) {
-      moments[one->moment].push_back(static_cast<std::size_t>(one - all.begin()));
+      moments[{one->moment, one->place.choices}].push_back(
+          static_cast<std::size_t>(one - all.begin()));
     }
     add_shares(moments, most, chosen);
     first = end;

@@ -30,6 +30,9 @@ enum class Mishap : std::uint8_t {
   pause,       // does nothing for longer than the others wait, and does not know
   cut_off,     // hears nobody for so long, and nobody hears it
   broken_off,  // two do not hear each other for so long, from this message on
+  doubled,     // a message arrives twice at once, while it is still expected
+  overtaken,   // it takes a little longer than those behind it
+  unsynced,    // a node crashes between a write and its sync, and is back at once
 };
 
 std::string_view to_string(Mishap mishap);
@@ -50,9 +53,12 @@ struct Place {
   std::uint64_t event = 0;
   Time time{};
   EventKind kind{};
-  NodeId node{};            // under test, unless it is a send to one
-  NodeId peer{};            // of a send
-  std::string_view type{};  // of the message, record, timer or output; of a sync the last record
+  NodeId node{};               // under test, unless it is a send to one
+  NodeId peer{};               // of a send
+  std::string_view type{};     // of the message, record, timer or output; of a sync the last record
+  bool is_scripted = false;    // the node plays a fixed game: only its messages can be struck
+  std::uint64_t choices = 0;   // the same where its truths and enumerators are: commit, or abort
+  std::uint64_t subjects = 0;  // a bit for each other field with its value: key=x, request=7
 
   bool operator==(const Place&) const = default;
 };
@@ -60,12 +66,15 @@ struct Place {
 // Gathers the places of a run.
 class PlaceFinder final : public Observer {
  public:
+  explicit PlaceFinder(std::vector<NodeId> scripted = {}) : scripted_(std::move(scripted)) {}
+
   void observe(const Event& event) override;
   std::vector<Place> take() { return std::move(places_); }
 
  private:
+  std::vector<NodeId> scripted_;
   std::vector<Place> places_;
-  std::map<NodeId, std::string_view> written_;  // the last record's type
+  std::map<NodeId, SharedValue> written_;  // the last record
 };
 
 // One fault at one place: what to add to the run, as for `--fault`.
@@ -74,7 +83,12 @@ struct Misfortune {
   std::vector<std::string> faults;
   std::string sentence{};  // "n1 loses power right after event 63, at 210ms, for 500ms"
   std::string moment{};    // "n1 sends Vote": what happens at that place
+  Place place{};
+  bool is_pair = false;  // `faults` and `sentence` go on with a second one
 };
+
+bool can_strike(Mishap mishap, const Place& place, const Patience& patience);
+Misfortune misfortune_at(const Place& place, Mishap mishap, const Patience& patience);
 
 // All of these kinds at all places, mishap by mishap, each in the order of the run.
 std::vector<Misfortune> misfortunes(std::span<const Place> places, std::span<const Mishap> mishaps,

@@ -4,6 +4,7 @@
 #include "common/core/text.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <tuple>
 #include <utility>
@@ -46,7 +47,7 @@ class Lenient final : public Listener {
  public:
   Lenient(const Property& strict, Allowance allowance)
       : Listener(Interest{}), strict_(strict), allowance_(std::move(allowance)) {}
-  Reason hear(const Event& event, Moment /*moment*/) override { return allowance_(event, strict_); }
+  Reason hear(const Event& event, Phase /*phase*/) override { return allowance_(event, strict_); }
 
  private:
   Judge strict_;
@@ -95,10 +96,10 @@ std::vector<Property> in_order(const std::vector<std::vector<Property>>& lists) 
 
 Reason Judge::observe(const Event& event) {
   Reason first;
-  for (const Moment moment : {Moment::before, Moment::after}) {
+  for (const Phase phase : {Phase::before, Phase::after}) {
     for (const Clerk::Entry& one : clerk_.entries()) {
-      if (!one.listener->heeds(event.kind, moment)) continue;
-      Reason reason = one.listener->hear(event, moment);
+      if (!one.listener->heeds(event.kind, phase)) continue;
+      Reason reason = one.listener->hear(event, phase);
       if (!first) first = std::move(reason);
     }
   }
@@ -145,27 +146,43 @@ Monitor::Monitor(const std::vector<Property>& properties) {
   for (std::size_t place = 0; place < turns_.size(); ++place) {
     const auto kind = static_cast<EventKind>(place);
     if (!is_seen_outside(kind)) continue;
-    for (const Moment moment : {Moment::before, Moment::after}) {
+    for (const Phase phase : {Phase::before, Phase::after}) {
       for (const Clerk::Entry& one : clerk_.entries()) {
-        if (one.listener->heeds(kind, moment))
-          turns_[place].push_back({one.listener.get(), moment});
+        if (one.listener->heeds(kind, phase)) turns_[place].push_back({one.listener.get(), phase});
       }
     }
   }
 }
 
 void Monitor::observe(const Event& event) {
+  if (event.kind == EventKind::fault) last_fault_ = event.time;
   for (const Turn& turn : turns_.at(static_cast<std::size_t>(event.kind))) {
     if (turn.listener == nullptr) continue;
-    const Reason reason = turn.listener->hear(event, turn.moment);
+    const Reason reason = turn.listener->hear(event, turn.phase);
     if (reason) decide(turn.listener, *reason, event.number, event.time);
   }
 }
 
 void Monitor::finish(const Ending& ending) {
-  for (Listener* const judge : judges_) {
-    const Reason reason = judge == nullptr ? std::nullopt : judge->finish(ending);
-    if (reason) decide(judge, *reason, 0, ending.time);
+  if (ending.exhausted) break_off();
+  for (std::size_t i = 0; i < judges_.size(); ++i) {
+    Listener* const judge = judges_[i];
+    if (judge == nullptr) continue;
+    if (const Reason reason = judge->finish(ending)) {
+      decide(judge, *reason, 0, ending.time);
+    } else if (const Time needed = last_fault_ + judge->waits_for(); needed > ending.time) {
+      verdicts_[i].outcome = Verdict::Outcome::not_judged;
+      verdicts_[i].reason =
+          "needs " + dsys::to_string(std::chrono::ceil<std::chrono::milliseconds>(needed));
+    }
+  }
+}
+
+void Monitor::break_off() {
+  for (Verdict& one : verdicts_) {
+    if (one.text.kind != PropertyKind::eventually || one.is_broken()) continue;
+    one.outcome = Verdict::Outcome::not_judged;
+    one.reason = "needs a whole run";
   }
 }
 

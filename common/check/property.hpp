@@ -5,6 +5,8 @@
 // A property's state is a plain struct that names the facts it needs (clerk.hpp), with
 //   Reason observe(const Event&)   the reason, at the event that breaks it; or observe_before
 //   Reason finish(const Ending&)   optional; what was still owed at the end
+//   Duration waits_for() const     optional; its patience with what is owed now, 0 if nothing is. A
+//                                  run that ends sooner after its last fault has not judged it
 // A `sometimes` property turns this around: observe returns what was seen, once it is seen. It
 // stands beside the others so that none of them holds only because nothing happened.
 #pragma once
@@ -138,11 +140,11 @@ std::vector<Property> in_order(const std::vector<std::vector<Property>>& lists);
 
 // The judgement of one property on one run.
 struct Verdict {
-  enum class Outcome : std::uint8_t { holds, broken, seen, not_seen };
+  enum class Outcome : std::uint8_t { holds, broken, seen, not_seen, not_judged };
 
   PropertyText text;
   Outcome outcome = Outcome::holds;
-  std::string reason;       // why it broke, or what was seen
+  std::string reason;       // why it broke, what was seen, or how long a run it needs
   std::uint64_t event = 0;  // where it broke; 0: at the end of the run
   Time time{};
 
@@ -156,6 +158,7 @@ class Monitor final : public Observer {
 
   void observe(const Event& event) override;
   void finish(const Ending& ending);
+  void break_off();  // in place of that: nobody knows what would have come in the end
 
   const std::vector<Verdict>& verdicts() const { return verdicts_; }
   bool any_broken() const { return broken_; }
@@ -163,7 +166,7 @@ class Monitor final : public Observer {
  private:
   struct Turn {
     Listener* listener = nullptr;
-    Moment moment{};
+    Phase phase{};
   };
   void decide(const Listener* judge, std::string_view reason, std::uint64_t event, Time time);
 
@@ -172,6 +175,7 @@ class Monitor final : public Observer {
   // For each kind of event who is shown it, in order.
   std::array<std::vector<Turn>, static_cast<std::size_t>(EventKind::fault) + 1> turns_;
   std::vector<Verdict> verdicts_;
+  Time last_fault_{};
   bool broken_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include "common/cli/shell_words.hpp"
 #include "common/core/error.hpp"
 #include "common/core/share_out.hpp"
+#include "common/core/suggestion.hpp"
 
 #include <fmt/format.h>
 
@@ -101,6 +102,7 @@ Graded graded(const Problem& problem, const Cast& cast, const GradeOptions& opti
   all.grade = study::grade(
       problem.rubric,
       {.stage = options.stage,
+       .group = options.group,
        .jobs = options.jobs,
        .patience = problem.patience,
        .stops_at_loss = options.first_loss,
@@ -126,7 +128,8 @@ Graded not_built(const Problem& problem, const BuiltProgram& program, const Grad
   return {.problem = &problem,
           .cast = program.cast,
           .pass = options.pass,
-          .grade = study::grade(problem.rubric, {.stage = options.stage, .run = fail}),
+          .grade = study::grade(problem.rubric,
+                                {.stage = options.stage, .group = options.group, .run = fail}),
           .efficiency = {},
           .reference = {}};
 }
@@ -231,7 +234,9 @@ void print_grade(const Graded& all, const GradeOptions& options, Terminal& termi
   terminal.line();
   const Style style = grade.points == grade.of ? Style::good : Style::strong;
   terminal.line(terminal.styled(style, fmt::format("{} of {} points", grade.points, grade.of)));
-  if (grade.stage_reached < rubric.stages.size()) {
+  if (!options.group.empty()) {
+    terminal.paragraph("Only this group's own runs were made; without --group others count too.");
+  } else if (grade.stage_reached < rubric.stages.size()) {
     const unsigned next = grade.stage_reached + 1;
     terminal.paragraph(fmt::format("Next: stage {}, {}.", next, rubric.stages[next - 1].title));
     std::string words = program_words(options);
@@ -271,6 +276,14 @@ void write_file(std::string_view option, const std::string& path, const std::str
   file.finish();
 }
 
+// Progress is out of 100, and the learner's own: `dsys PROBLEM node` is the reference, or a flaw.
+bool counts_as_progress(const Graded& all, const GradeOptions& options) {
+  const bool is_ours =
+      (options.exec + " ").find(fmt::format(" {} node ", all.problem->name)) != std::string::npos;
+  return !is_ours && !all.grade.was_stopped && options.group.empty() &&
+         options.scenario_files.empty();
+}
+
 void note_grade(const Graded& all) {
   note_progress(all.problem->name, [&](study::ProblemProgress& progress) {
     const study::Grade& grade = all.grade;
@@ -286,8 +299,7 @@ int grade_once(const Problem& problem, const GradeOptions& options, const BuiltP
   const bool is_built = !program.complaint;
   const Graded all =
       is_built ? graded(problem, program.cast, options) : not_built(problem, program, options);
-  // Progress is out of 100.
-  if (is_built && !options.first_loss && options.scenario_files.empty()) note_grade(all);
+  if (is_built && counts_as_progress(all, options)) note_grade(all);
   if (options.json) {
     terminal.line(grade_json(all));
   } else if (!is_built) {
@@ -303,6 +315,16 @@ int grade_once(const Problem& problem, const GradeOptions& options, const BuiltP
     write_file("--gradescope", options.gradescope, gradescope_json(all));
   }
   return is_built && all.grade.passed(options.pass) ? exit_fine : exit_violation;
+}
+
+void check_group(const study::Rubric& rubric, const GradeOptions& options) {
+  if (options.stage != 0) throw UsageError("--stage and --group: each says what is run; give one");
+  std::vector<std::string_view> ids;
+  for (const study::Stage& stage : rubric.stages) {
+    for (const study::Group& group : stage.groups) ids.push_back(group.id);
+  }
+  if (std::count(ids.begin(), ids.end(), options.group) == 0)
+    refuse_choice("--group", options.group, ids);
 }
 
 // --- Watching ---
@@ -377,6 +399,7 @@ int grade_program(const Problem& problem, const GradeOptions& options, Terminal&
     throw UsageError(fmt::format("--stage {}: {} has the stages 1 to {}", options.stage,
                                  problem.name, problem.rubric.stages.size()));
   }
+  if (!options.group.empty()) check_group(problem.rubric, options);
   // Before the work, not after it.
   if (!options.junit.empty()) (void)Terminal("--junit", options.junit);
   if (!options.gradescope.empty()) (void)Terminal("--gradescope", options.gradescope);

@@ -67,12 +67,17 @@ std::string efficiency_json(const check::Efficiency& one) {
                      one.operations, one.messages, one.records, one.waited.count());
 }
 
+std::string points_json(const Graded& graded, unsigned points) {
+  return graded.grade.was_stopped ? "null" : std::to_string(points);
+}
+
 std::string group_json(const Graded& graded, const GroupResult& result) {
   std::vector<std::string> losses;
   for (const Loss& loss : result.losses) losses.push_back(loss_json(graded, result, loss));
   return fmt::format(R"({{"id":{},"name":{},"stage":{},"points":{},"of":{},"losses":{}}})",
                      json_quoted(result.group->id), json_quoted(result.group->name), result.stage,
-                     result.points, study::points_of(*result.group), json_array(losses));
+                     points_json(graded, result.points), study::points_of(*result.group),
+                     json_array(losses));
 }
 
 // What a person reads of a group, in plain lines.
@@ -106,8 +111,9 @@ std::string grade_json(const Graded& graded) {
       R"({{"problem":{},"implementation":{},"score":{},"of":{},"passed":{},"stage":{},)"
       R"("stage_reached":{},"runs":{},"events":{},"groups":{},"costs":{},"not_searched":{},)"
       R"("efficiency":{},"reference":{}}})",
-      json_quoted(graded.problem->name), json_quoted(graded.cast.word()), graded.grade.points,
-      graded.grade.of, graded.grade.passed(graded.pass) ? "true" : "false", graded.grade.stage,
+      json_quoted(graded.problem->name), json_quoted(graded.cast.word()),
+      points_json(graded, graded.grade.points), graded.grade.of,
+      graded.grade.passed(graded.pass) ? "true" : "false", graded.grade.stage,
       graded.grade.stage_reached, graded.grade.runs, graded.grade.events, json_array(groups),
       json_array(costs), json_array(not_searched), efficiency_json(graded.efficiency),
       efficiency_json(graded.reference));

@@ -16,7 +16,6 @@
 #include <filesystem>
 #include <memory>
 #include <set>
-#include <span>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -132,15 +131,6 @@ std::vector<std::string_view> shown_by_reference(const Problem& problem, const S
   }
   return witnesses;
 }
-
-// Nodes that do nothing at all.
-class IdleNode final : public Node {
- public:
-  void on_start(AnyContext& /*context*/, std::span<const SharedValue> /*disk*/) override {}
-  void on_message(AnyContext& /*context*/, NodeId /*from*/,
-                  const SharedValue& /*message*/) override {}
-  void on_timer(AnyContext& /*context*/, const SharedValue& /*timer*/) override {}
-};
 
 check::RunResult idle_run(const Problem& problem, const Scenario& scenario,
                           const std::vector<std::string_view>& ids) {

@@ -35,11 +35,35 @@ constexpr std::string_view scenarios_help =
 `answer` has {count EVENT}, and {first ...} or {last time|node|FIELD EVENT}.
 `run fewest=3 most=9` lets --nodes choose. Of several scenarios in a file one is
 FILE:NAME; `with NAME` stands for the lines below a head `common NAME`.
+To tell a node just the messages that you choose: `dsys help talks`.
 
   dsys raft list --scenario tour --text > mine.txt    a built-in one, to begin
   dsys raft demo --scenario mine.txt [DIR]            or --impl flaw:NAME
   dsys raft check --scenario mine.txt [DIR]           100 seeds
   dsys raft grade DIR --scenario mine.txt             the 100 points, and yours)";
+
+constexpr std::string_view talks_help =
+    R"(In a scenario's file you can put words into the mouths of those around a node.
+What it answers is judged as in any other run. This talk is for cache:
+
+  scenario refill: a row is filled in with the lease that came for it
+    run 100ms delay=1ms
+    user wishes=[]
+    peer a1                         # these do nothing but say their lines
+    at 10ms a1 sends Get call=1 key=k1 tenure=1
+    on a1 receives GetReply outcome=load once: waits 5ms; \
+        sends Fill key={key} row=(1 true) lease={lease}
+    at 30ms a1 sends Get call=2 key=k1 tenure=1
+
+  at TIME NODES DEEDS               NODES: a1, or b1,b2; also who is no peer
+  on NODES receives TYPE [from NODE] [FIELD>=3] [during 1s..2s] [once]: DEEDS
+
+A message goes to the first line that fits, else it is handled as usual.
+DEEDS, between ; are: sends TYPE [to NODE] FIELDS (to who asked, or to n1);
+emits TYPE FIELDS; writes TYPE FIELDS; waits TIME; as usual; nothing.
+{lease}, {row.version+1} and {records.0.key} quote the message, {Get.call} the
+latest of that type; a deed is left out if there is none. The types are in
+`dsys PROBLEM protocol`. Judges believe a peer: let it say only what could be.)";
 
 // Says what fields take, and remembers the structs that it has only named.
 class ShapeTeller {
@@ -107,6 +131,11 @@ void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes, Termina
 
 int print_scenarios_help(const Problem& /*problem*/, Terminal& terminal) {
   terminal.line(scenarios_help);
+  return exit_fine;
+}
+
+int print_talks_help(const Problem& /*problem*/, Terminal& terminal) {
+  terminal.line(talks_help);
   return exit_fine;
 }
 

@@ -138,8 +138,10 @@ int list_problems(std::span<const PlannedProblem> problems, bool json, Terminal&
 // The words for faults and scripts, and what scripts can wait for.
 int print_faults_help(const Problem& problem, Terminal& terminal);
 
-// The form of a scenario's file, and the words by which it says who takes part in this problem.
+// The form of a scenario's file and of a talk in it, and the words by which it says who takes part
+// in this problem.
 int print_scenarios_help(const Problem& problem, Terminal& terminal);
+int print_talks_help(const Problem& problem, Terminal& terminal);
 int print_cast_help(const Problem& problem, Terminal& terminal);
 
 // What programs exchange with the world.
@@ -165,6 +167,7 @@ struct GradeOptions {
   std::string directory = ".";  // with a dsys.json
   std::string exec;             // a command instead
   unsigned stage = 0;           // up to this one; 0: all
+  std::string group{};          // only this one; empty: all
   unsigned jobs = 1;
   unsigned pass = study::pass_percent;  // of all points
   bool hint = false;

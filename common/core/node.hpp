@@ -66,6 +66,15 @@ class Node {
   virtual std::unique_ptr<Node> renamed(const Renaming& /*names*/) const { return nullptr; }
 };
 
+// It does nothing at all.
+class IdleNode final : public Node {
+ public:
+  void on_start(AnyContext& /*context*/, std::span<const SharedValue> /*disk*/) override {}
+  void on_message(AnyContext& /*context*/, NodeId /*from*/,
+                  const SharedValue& /*message*/) override {}
+  void on_timer(AnyContext& /*context*/, const SharedValue& /*timer*/) override {}
+};
+
 // Makes a node as it is before its first start, knowing nothing but its configuration.
 using NodeFactory = std::function<std::unique_ptr<Node>()>;
 

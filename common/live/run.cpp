@@ -20,15 +20,6 @@ namespace {
 constexpr Duration look_interval = 20ms;
 constexpr Duration idle_enough = 1s;  // for the last answers of the system
 
-// The seat of a server that no node talks to by its name: it is there for faults.
-class Member final : public Node {
- public:
-  void on_start(AnyContext& /*context*/, std::span<const SharedValue> /*disk*/) override {}
-  void on_message(AnyContext& /*context*/, NodeId /*from*/,
-                  const SharedValue& /*message*/) override {}
-  void on_timer(AnyContext& /*context*/, const SharedValue& /*timer*/) override {}
-};
-
 Setting setting_of(const Offer& offer) {
   Setting setting = offer.setting;
   if (setting.is_own()) setting.installation = installation_of(offer.system);
@@ -97,7 +88,7 @@ class LiveRun final : public check::Stage, public Observer {
       if (setting_.members > 1) reach.peers.push_back(to_string(seat));
       if (std::count(taken_.begin(), taken_.end(), seat) > 0) continue;
       reach.members.push_back(to_string(seat));
-      cast.push_back({seat, [] { return std::make_unique<Member>(); }});
+      cast.push_back({seat, [] { return std::make_unique<IdleNode>(); }});
     }
     reach.fit(request_.options, scenario_);
   }

@@ -4,6 +4,8 @@
 #include "common/core/numbers.hpp"
 #include "common/core/statements.hpp"
 #include "common/core/suggestion.hpp"
+#include "common/study/grading.hpp"
+#include "common/trace/notation.hpp"
 
 #include <fmt/format.h>
 
@@ -50,13 +52,17 @@ class RubricReader {
       group().section = rest;
     } else if (word == "broken") {
       rubric_.hints.push_back({.property = property(take_until(rest, ':')), .text = rest});
-
+    } else if (word == "everywhere") {
+      while (!rest.empty()) rubric_.everywhere.push_back(property(take_until(rest, ' ')));
+    } else if (word == "seeds") {
+      const auto seeds = parse_whole(word, take_until(rest, ':'), 1, study::seeds_of_grading);
+      while (!rest.empty()) rubric_.seeds[scenario(take_until(rest, ' '))] = seeds;
     } else if (word == "measure") {
       rubric_.efficiency_scenario = scenario(rest);
     } else {
-      refuse_choice(
-          "the first word", word,
-          {"stage", "group", "points", "drill", "search", "hint", "read", "broken", "measure"});
+      refuse_choice("the first word", word,
+                    {"stage", "group", "points", "drill", "search", "hint", "read", "broken",
+                     "everywhere", "seeds", "measure"});
     }
   }
 
@@ -78,11 +84,24 @@ class RubricReader {
     return made;
   }
 
-  // "two-writers two-carts: messages, power loss"
+  // "two-writers two-carts for=105ms most=20 pairs=40: messages, power loss"
   void add_drills(std::string_view rest, study::Check& into) const {
-    std::string_view names = take_until(rest, ':');
-    while (!names.empty())
-      into.drills.push_back({scenario(take_until(names, ' ')), mishaps_of(rest)});
+    const std::vector<std::string_view> words = pieces_between(take_until(rest, ':'), ' ');
+    study::Drill drill{.mishaps = mishaps_of(rest)};
+    std::vector<std::string_view> names;
+    for (std::string_view value : words) {
+      const std::string_view name = take_until(value, '=');
+      if (value.empty()) {
+        names.push_back(scenario(name));
+      } else if (name == "for") {
+        drill.time = Notation(value).next<Duration>(name);
+      } else if (name == "most" || name == "pairs") {
+        (name == "most" ? drill.most : drill.pairs) = parse_whole(name, value, 1, 1000);
+      } else {
+        refuse_choice("a drill's", name, {"for", "most", "pairs"});
+      }
+    }
+    for (const std::string_view name : names) into.drills.emplace_back(drill).scenario = name;
   }
 
   std::vector<Mishap> mishaps_of(std::string_view words) const {

@@ -6,6 +6,7 @@
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/casting.hpp"
+#include "common/sim/talk.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -132,6 +133,7 @@ class CastReader {
       while (attempt(lines.first(count)) != complaint) ++count;
       lines[count - 1].refuse(complaint);
     }
+    sim::seat_peers(lines, cast_);
     for (const auto& [node, line] : named_) check_takes_part(node, *line, cast_);
     return std::move(cast_);
   }
@@ -165,9 +167,18 @@ class CastReader {
   std::map<NodeId, const Statement*> named_;
 };
 
-sim::MakeCast cast_maker(const Casting& casting, const std::shared_ptr<const Paragraph>& lines) {
-  return [&casting, lines](const Implementation& players, unsigned nodes) {
-    return CastReader(casting, players, nodes).read(*lines);
+bool is_of_talk(const Statement& line) {
+  return is_among(line.word, sim::talk_words);
+}
+
+sim::MakeCast cast_maker(const Problem& problem, const std::shared_ptr<const Paragraph>& lines) {
+  return [casting = problem.casting, types = problem.all_types, lines](
+             const Implementation& players, unsigned nodes) {
+    sim::Cast cast = CastReader(*casting, players, nodes).read(*lines);
+    if (std::any_of(lines->begin(), lines->end(), is_of_talk)) {
+      sim::hand_out_lines(*lines, *types, check::vocabulary_of(*types, cast, {}), cast);
+    }
+    return cast;
   };
 }
 
@@ -236,7 +247,8 @@ void take_run(std::string_view rest, RunLine& run, sim::Scenario& scenario) {
 }
 
 bool is_step(const Problem& problem, const Statement& line) {
-  return !is_among(line.word, scenario_words) && find_word(*problem.casting, line.word) == nullptr;
+  return !is_among(line.word, scenario_words) && !is_of_talk(line) &&
+         find_word(*problem.casting, line.word) == nullptr;
 }
 
 void take_line(const Problem& problem, const Statement& line, RunLine& run, sim::Scenario& into) {
@@ -261,7 +273,7 @@ sim::Scenario scenario_written(const Problem& problem, sim::Scenario scenario, P
     line.blamed_for([&] { take_line(problem, line, run, scenario); });
   }
   scenario.source = std::make_shared<const Paragraph>(std::move(lines));
-  scenario.cast = cast_maker(*problem.casting, scenario.source);
+  scenario.cast = cast_maker(problem, scenario.source);
   return scenario;
 }
 
@@ -276,6 +288,7 @@ void check_begins_step(const Problem& problem, std::string_view word) {
   for (sim::FaultText fault : sim::fault_texts()) known.push_back(take_until(fault.form, ' '));
   if (is_among(word, known)) return;
   std::vector<std::string_view> others(scenario_words.begin(), scenario_words.end());
+  others.insert(others.end(), sim::talk_words.begin(), sim::talk_words.end());
   for (const CastWord& one : problem.casting->words) others.push_back(one.name());
   known.insert(known.begin(), others.begin(), others.end());
   known.push_back(head_words[0]);
@@ -344,7 +357,7 @@ search::Exploration search_written(const Problem& problem, Paragraph lines) {
     search.timers.push_back({kept_for_ever(one.type), one.most, one.early});
   }
   search.source = std::make_shared<const Paragraph>(std::move(lines));
-  search.cast = cast_maker(*problem.casting, search.source);
+  search.cast = cast_maker(problem, search.source);
   return search;
 }
 

@@ -48,4 +48,13 @@ bool has_content(const Event& event, const Pattern& pattern) {
                      });
 }
 
+bool is_named_by(std::string_view word, NodeId node) {
+  return word.empty() || word == "*" || word == to_string(node);
+}
+
+bool is_meant_by(const Pattern& pattern, const Event& event) {
+  return event.kind == pattern.kind && has_content(event, pattern) &&
+         is_named_by(pattern.node, event.node) && is_named_by(pattern.peer, event.peer);
+}
+
 }  // namespace dsys::sim

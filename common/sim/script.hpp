@@ -4,6 +4,7 @@
 #include "common/sim/fault.hpp"
 
 #include <cstddef>
+#include <string_view>
 #include <vector>
 
 namespace dsys::sim {
@@ -21,5 +22,10 @@ const AnyValue* content_of(const Event& event);
 
 // Whether that has the pattern's type, and fields as it says.
 bool has_content(const Event& event, const Pattern& pattern);
+
+// For whoever knows no roles: whether a word of a pattern means this node, and a pattern this
+// event.
+bool is_named_by(std::string_view word, NodeId node);
+bool is_meant_by(const Pattern& pattern, const Event& event);
 
 }  // namespace dsys::sim

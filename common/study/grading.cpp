@@ -2,6 +2,7 @@
 
 #include "common/core/assert.hpp"
 #include "common/core/share_out.hpp"
+#include "common/study/demand.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -30,147 +31,30 @@ unsigned points_of(const Rubric& rubric) {
 
 namespace {
 
-// Of each fault at each moment of a drill, as many as this; fewer of a program that makes a long
-// run of what is short.
-constexpr std::size_t runs_of_mishap_max = 60;
-constexpr std::size_t runs_of_mishap_min = 3;
-constexpr std::uint64_t events_of_mishap = 60'000;
-
-std::size_t runs_of_mishap(const check::RunResult& first) {
-  const std::uint64_t events = std::max<std::uint64_t>(first.events, 1);
-  return std::clamp<std::size_t>(events_of_mishap / events, runs_of_mishap_min, runs_of_mishap_max);
-}
-
 struct Made : Outcome {
   bool was_run = false;
   double seconds = 0;
 };
 
 // The groups up to a stage, with nothing earned yet.
-std::vector<GroupResult> groups_of(const Rubric& rubric, unsigned stage) {
+std::vector<GroupResult> groups_of(const Rubric& rubric, unsigned stage, std::string_view only) {
   std::vector<GroupResult> groups;
   for (unsigned number = 1; number <= stage; ++number) {
     for (const Group& group : rubric.stages[number - 1].groups) {
+      if (!only.empty() && group.id != only) continue;
       groups.push_back({.group = &group, .stage = number, .losses = {}});
     }
   }
   return groups;
 }
 
-template <typename Values, typename Value>
-bool contains(const Values& values, const Value& value) {
-  return std::find(values.begin(), values.end(), value) != values.end();
-}
-
-template <typename Values, typename Value>
-void add_new(Values& values, const Value& value) {
-  if (!contains(values, value)) values.push_back(value);
-}
-
-// All that a grade asks for, of the checks up to its stage.
-struct Demand {
-  std::vector<const Check*> checks;
-  std::vector<std::string_view> properties;  // that any check names
-  std::vector<std::string_view> scenarios;
-  std::vector<Drill> drills;  // of each scenario one, with the mishaps of all checks
-  std::vector<std::string_view> searches;
-};
-
-Demand demand_of(const std::vector<GroupResult>& groups) {
-  Demand all;
-  for (const GroupResult& one : groups) {
-    for (const Check& check : one.group->checks) {
-      all.checks.push_back(&check);
-      for (const auto id : check.properties) add_new(all.properties, id);
-      for (const auto id : check.witnesses) add_new(all.properties, id);
-      for (const auto scenario : check.scenarios) add_new(all.scenarios, scenario);
-      for (const auto exploration : check.searches) add_new(all.searches, exploration);
-      for (const Drill& drill : check.drills) {
-        const auto known =
-            std::find_if(all.drills.begin(), all.drills.end(),
-                         [&](const Drill& other) { return other.scenario == drill.scenario; });
-        if (known == all.drills.end()) {
-          all.drills.push_back(drill);
-          continue;
-        }
-        for (const check::Mishap mishap : drill.mishaps) add_new(known->mishaps, mishap);
-      }
-    }
-  }
-  return all;
-}
-
-// Every scenario once for each seed, every drill as it is, and every search. What is wrong mostly
-// shows with the first seed: so all scenarios have it before any has the second.
-std::vector<GradedRun> first_runs(const Demand& demand) {
-  std::vector<GradedRun> runs;
-  for (std::uint64_t seed = 1; seed <= seeds_of_grading; ++seed) {
-    for (const auto scenario : demand.scenarios) {
-      runs.push_back({.scenario = scenario, .seed = seed, .properties = demand.properties});
-    }
-  }
-  for (const Drill& drill : demand.drills) {
-    runs.push_back({.kind = RunKind::drill,
-                    .scenario = drill.scenario,
-                    .properties = demand.properties,
-                    .finds_places = true});
-  }
-  for (const auto exploration : demand.searches) {
-    runs.push_back(
-        {.kind = RunKind::search, .scenario = exploration, .properties = demand.properties});
-  }
-  return runs;
-}
-
-// Each drill again, with each fault at the places that its first run had.
-void add_drilled_runs(const Demand& demand, const check::Patience& patience,
-                      const std::vector<Made>& outcomes, std::vector<GradedRun>& runs) {
-  const std::size_t first_count = runs.size();
-  for (std::size_t i = 0; i < first_count; ++i) {
-    if (!runs[i].finds_places) continue;
-    const auto drill =
-        std::find_if(demand.drills.begin(), demand.drills.end(),
-                     [&](const Drill& one) { return one.scenario == runs[i].scenario; });
-    for (check::Misfortune& one :
-         check::spread(check::misfortunes(outcomes[i].result.places, drill->mishaps, patience),
-                       runs_of_mishap(outcomes[i].result))) {
-      runs.push_back({.kind = RunKind::drill,
-                      .scenario = drill->scenario,
-                      .properties = demand.properties,
-                      .misfortune = std::move(one)});
-    }
-  }
-}
-
-// Whether a run is one that the check asks for.
-bool concerns(const Check& check, const GradedRun& run) {
-  if (run.kind == RunKind::search) return contains(check.searches, run.scenario);
-  if (run.kind == RunKind::scenario) return contains(check.scenarios, run.scenario);
-  return std::any_of(check.drills.begin(), check.drills.end(), [&](const Drill& drill) {
-    return drill.scenario == run.scenario &&
-           (!run.misfortune || contains(drill.mishaps, run.misfortune->mishap));
-  });
-}
-
-// Whom a broken property costs: whoever asks for it in this run; or else, of one that must always
-// hold, the first that names it.
-bool pays_for(const Check& check, const Demand& demand, const GradedRun& run,
-              const check::PropertyText& property) {
-  const auto names = [&](const Check* one) { return contains(one->properties, property.id); };
-  const auto asks = [&](const Check* one) { return names(one) && concerns(*one, run); };
-  if (asks(&check)) return true;
-  if (property.kind != check::PropertyKind::always) return false;
-  if (std::any_of(demand.checks.begin(), demand.checks.end(), asks)) return false;
-  return *std::find_if(demand.checks.begin(), demand.checks.end(), names) == &check;
-}
-
 // Whether a run costs points by itself, whatever the others come to.
 bool costs_points(const Demand& demand, const GradedRun& run, const check::RunResult& result) {
-  return std::any_of(demand.checks.begin(), demand.checks.end(), [&](const Check* check) {
+  return std::any_of(demand.checks().begin(), demand.checks().end(), [&](const Check* check) {
     if (result.failure) return concerns(*check, run);
     return std::any_of(result.verdicts.begin(), result.verdicts.end(),
                        [&](const check::Verdict& one) {
-                         return one.is_broken() && pays_for(*check, demand, run, one.text);
+                         return one.is_broken() && demand.pays_for(*check, run, one.text);
                        });
   });
 }
@@ -273,7 +157,7 @@ class Examiner {
       return consider(std::move(loss));
     }
     for (const check::Verdict& verdict : outcome.result.verdicts) {
-      if (verdict.is_broken() && pays_for(check_, demand_, run, verdict.text)) {
+      if (verdict.is_broken() && demand_.pays_for(check_, run, verdict.text)) {
         Loss loss = with(loss_of(run, Loss::Kind::broken), verdict);
         loss.way = outcome.way;
         consider(std::move(loss));
@@ -326,11 +210,12 @@ class Examiner {
     return loss;
   }
   // What was run counts more than what was not, and a run that the scenario gives more than a
-  // drill's or a search's; of two alike the shorter one.
+  // drill's or a search's, one fault more than two; of two alike the shorter one.
   void consider(Loss loss) {
     const auto rank = [](const Loss& one) {
       return std::tuple(one.kind == Loss::Kind::not_run, one.run == RunKind::search,
-                        one.misfortune.has_value(), length_of(one));
+                        one.misfortune.has_value(), one.misfortune && one.misfortune->is_pair,
+                        length_of(one));
     };
     if (!worst_ || rank(loss) < rank(*worst_)) worst_ = std::move(loss);
   }
@@ -341,6 +226,27 @@ class Examiner {
   const std::vector<Made>& outcomes_;
   std::optional<Loss> worst_;
 };
+
+void make_runs(const Demand& demand, const GradingOptions& options, std::vector<GradedRun>& runs,
+               std::vector<Made>& outcomes) {
+  const auto is_lost = [&](const Check* check) {
+    return Examiner(*check, demand, runs, outcomes).loss().has_value();
+  };
+  const Demand::ResultOf result_of = [&](const GradedRun& run) -> const check::RunResult& {
+    return outcomes[static_cast<std::size_t>(&run - runs.data())].result;
+  };
+  Runner runner(demand, options);
+  runs = demand.first_runs();
+  runner.run(runs, outcomes);
+  for (const auto round : {&Demand::drilled_runs, &Demand::paired_runs}) {
+    const auto& checks = demand.checks();
+    if (options.stops_at_loss && std::any_of(checks.begin(), checks.end(), is_lost)) return;
+    for (GradedRun& run : (demand.*round)(runs, result_of, options.patience)) {
+      runs.push_back(std::move(run));
+    }
+    runner.run(runs, outcomes);
+  }
+}
 
 std::vector<Cost> costs_of(const std::vector<GradedRun>& runs, const std::vector<Made>& outcomes) {
   std::vector<Cost> costs;
@@ -378,19 +284,11 @@ check::RunOptions GradedRun::options() const {
 Grade grade(const Rubric& rubric, const GradingOptions& options) {
   const auto stages = static_cast<unsigned>(rubric.stages.size());
   Grade grade{.stage = options.stage == 0 ? stages : options.stage, .groups = {}};
-  std::vector<GroupResult> groups = groups_of(rubric, grade.stage);
-  const Demand demand = demand_of(groups);
-  std::vector<GradedRun> runs = first_runs(demand);
+  std::vector<GroupResult> groups = groups_of(rubric, grade.stage, options.group);
+  const Demand demand(rubric, grade.stage, options.group);
+  std::vector<GradedRun> runs;
   std::vector<Made> outcomes;
-  Runner runner(demand, options);
-  runner.run(runs, outcomes);
-  const auto is_lost = [&](const Check* check) {
-    return Examiner(*check, demand, runs, outcomes).loss().has_value();
-  };
-  const bool has_ended =
-      options.stops_at_loss && std::any_of(demand.checks.begin(), demand.checks.end(), is_lost);
-  if (!has_ended) add_drilled_runs(demand, options.patience, outcomes, runs);
-  runner.run(runs, outcomes);
+  make_runs(demand, options, runs, outcomes);
   for (GroupResult& result : groups) {
     for (const Check& check : result.group->checks) {
       auto loss = Examiner(check, demand, runs, outcomes).loss();
@@ -410,25 +308,27 @@ Grade grade(const Rubric& rubric, const GradingOptions& options) {
     grade.runs += one.runs;
     grade.events += one.events;
   }
-  grade.stage_reached = stage_reached(grade);
+  grade.was_stopped = options.stops_at_loss && grade.points < grade.of;
+  if (options.group.empty() && !grade.was_stopped) grade.stage_reached = stage_reached(grade);
   return grade;
 }
 
 std::string_view hint_of(const Rubric& rubric, const Group& group, const Loss& loss) {
   if (group.has_own_words && loss.kind != Loss::Kind::failed) return group.hint;
+  const auto hint_about = [&](std::string_view property, std::string_view otherwise) {
+    const auto found = std::find_if(rubric.hints.begin(), rubric.hints.end(),
+                                    [&](const Hint& one) { return one.property == property; });
+    return found == rubric.hints.end() ? otherwise : found->text;
+  };
   switch (loss.kind) {
-    case Loss::Kind::broken: {
-      const auto found =
-          std::find_if(rubric.hints.begin(), rubric.hints.end(),
-                       [&](const Hint& one) { return one.property == loss.verdict.text.id; });
-      return found == rubric.hints.end() ? group.hint : found->text;
-    }
+    case Loss::Kind::broken:
+      return hint_about(loss.verdict.text.id, group.hint);
     case Loss::Kind::failed:
       return "What did the program say last, and which event was it given?";
     case Loss::Kind::storm:
       return "Who answers a message with a message, or sets a timer of 0, and what ends that?";
     case Loss::Kind::not_seen:  // a run that stops early says nothing about what the group is for
-      return "The replay shows how far your program comes.";
+      return hint_about(loss.verdict.text.id, "The replay shows how far your program comes.");
     case Loss::Kind::not_run:
       break;
   }

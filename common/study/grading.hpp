@@ -15,7 +15,7 @@
 
 namespace dsys::study {
 
-constexpr std::uint64_t seeds_of_grading = 5;  // every scenario is run with the seeds 1 to this
+constexpr std::uint64_t seeds_of_grading = 5;  // a scenario is run with the seeds 1 to this
 constexpr unsigned pass_percent = 60;
 // Of each search, at most: in all, and of the program.
 constexpr std::uint64_t transitions_of_search = 1'000'000;
@@ -78,8 +78,11 @@ struct Grade {
   std::uint64_t events = 0;
   std::vector<Cost> costs;
   std::vector<NotSearched> not_searched;
+  bool was_stopped = false;  // at the first loss: the points are not known
 
-  bool passed(unsigned percent = pass_percent) const { return points * 100 >= of * percent; }
+  bool passed(unsigned percent = pass_percent) const {
+    return !was_stopped && points * 100 >= of * percent;
+  }
 };
 
 // One run: a scenario, a seed, what goes wrong beside, and the properties to judge. Or a search: an
@@ -91,6 +94,7 @@ struct GradedRun {
   std::vector<std::string_view> properties{};
   bool finds_places = false;
   std::optional<check::Misfortune> misfortune{};
+  const Drill* drill = nullptr;  // that the misfortune comes from
 
   check::RunOptions options() const;
 };
@@ -103,7 +107,8 @@ struct Outcome {
 };
 
 struct GradingOptions {
-  unsigned stage = 0;  // up to this one; 0: all
+  unsigned stage = 0;        // up to this one; 0: all
+  std::string_view group{};  // only its runs; empty: those of all
   unsigned jobs = 1;
   check::Patience patience{};
   bool stops_at_loss = false;  // once some points are lost; how many there would be is not known

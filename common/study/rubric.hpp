@@ -4,22 +4,31 @@
 
 #include "common/check/every_fault.hpp"
 
+#include <cstddef>
+#include <cstdint>
+#include <map>
 #include <string_view>
 #include <vector>
 
 namespace dsys::study {
 
+constexpr std::size_t runs_of_mishap = 60;
+
 // A scenario that is run once as it is, and again with each of these faults at each moment.
 struct Drill {
   std::string_view scenario;
   std::vector<check::Mishap> mishaps = check::all_mishaps();
+  Duration time{};                    // that a fault lasts; 0: longer than anybody waits
+  std::size_t most = runs_of_mishap;  // runs with each
+  std::size_t pairs = 0;              // runs with two of them
+
+  bool operator==(const Drill&) const = default;
 };
 
 struct Check {
   unsigned points = 0;
   // Each must hold in every run of every scenario and drill of the check. One that must always hold
-  // is judged in all other runs too; what breaks it where no check asks for it costs the first
-  // check that names it.
+  // is judged in all other runs too: see demand.hpp for who pays there.
   std::vector<std::string_view> properties;
   std::vector<std::string_view> scenarios;
   // Each must be seen in every scenario, in some run: whoever does nothing earns nothing. In drills
@@ -54,8 +63,10 @@ struct Hint {
 
 struct Rubric {
   std::vector<Stage> stages;
-  std::vector<Hint> hints;               // for each property that can be broken
-  std::string_view efficiency_scenario;  // where messages and time an operation are counted
+  std::vector<Hint> hints;                     // for each property that can be broken
+  std::string_view efficiency_scenario;        // where messages and time an operation are counted
+  std::vector<std::string_view> everywhere{};  // count in all runs, as if they must always hold
+  std::map<std::string_view, std::uint64_t> seeds{};  // of scenarios in which chance matters less
 };
 
 unsigned points_of(const Group& group);

@@ -152,6 +152,11 @@ void Notation::read_fields(const std::vector<Field>& fields, void* address) {
 }
 
 void Notation::read_value(const Type& type, void* address, std::string_view name) {
+  if (quote_ && passes('{')) {
+    if (rest_.find('}') != std::string_view::npos)
+      return quote_(take_until(rest_, '}'), type, address);
+    throw UsageError("a { is not closed; end the quotation with }");
+  }
   if (type.kind == TypeKind::structure) return read_struct(type, address);
   if (type.kind == TypeKind::list) return read_list(type, address, name);
   if (type.kind != TypeKind::optional) return read_word(type, address, name);

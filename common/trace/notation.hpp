@@ -12,8 +12,10 @@
 #include "common/core/type.hpp"
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace dsys {
@@ -64,13 +66,17 @@ class Notation {
   Message message() {
     return Message(member_of(Message::family()));
   }
+  SharedValue member_of(const Family& family);
+
+  // From now on {WORDS} may stand for a value, which this function fills in.
+  using Quote = std::function<void(std::string_view words, const Type& type, void* address)>;
+  void quote_by(Quote quote) { quote_ = std::move(quote); }
 
   bool has_more();
   void expect_end();
   const std::vector<NodeId>& named_nodes() const { return named_nodes_; }
 
  private:
-  SharedValue member_of(const Family& family);
   void read_fields(const std::vector<Field>& fields, void* address);
   void read_value(const Type& type, void* address, std::string_view name);
   void read_struct(const Type& type, void* address);
@@ -84,6 +90,7 @@ class Notation {
 
   std::string_view rest_;
   FieldForm form_;
+  Quote quote_;
   std::vector<NodeId> named_nodes_;
   std::size_t elements_ = 0;  // in all lists so far
 };

@@ -18,4 +18,7 @@ void check_merged_names(const problem::Problem& problem);
 // The shrunk run of every exposure still breaks the same property, with no more of anything.
 void check_shrinking(const problem::Problem& problem);
 
+// What the world does to each message, timer, record and role in the runs of a grade.
+void check_moments(const problem::Problem& problem);
+
 }  // namespace dsys

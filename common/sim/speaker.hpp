@@ -1,0 +1,34 @@
+// A node that says its lines of a talk, and otherwise does what it would have done.
+#pragma once
+
+#include "common/core/node.hpp"
+#include "common/sim/fault.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace dsys::sim {
+
+struct Deed {
+  enum class Kind : std::uint8_t { sends, emits, writes, handles };
+
+  Kind kind{};
+  Duration after{};  // since its line was due
+  NodeId to{};       // nobody: whoever has asked
+  const Family* family = nullptr;
+  std::string value{};  // in the notation of traces, with quotations: Fill lease={lease}
+};
+
+struct TalkLine {
+  std::optional<Pattern> cue{};  // a message that arrives; without one it is due at `from`
+  Time from{};
+  Time until = Time::max();
+  bool once = false;
+  std::vector<Deed> deeds{};
+};
+
+NodeFactory speaking(NodeFactory usual, std::vector<TalkLine> lines);
+
+}  // namespace dsys::sim

@@ -1,0 +1,25 @@
+// A talk: participants say what lines of a scenario tell them to, so that one node under test meets
+// in ten messages what a cluster meets once in a thousand runs. `dsys help talks` has the form.
+#pragma once
+
+#include "common/core/statements.hpp"
+#include "common/sim/scenario.hpp"
+
+#include <array>
+#include <span>
+#include <string_view>
+
+namespace dsys::sim {
+
+constexpr std::array<std::string_view, 3> talk_words{"peer", "at", "on"};
+
+// Both throw UsageError that names a wrong line.
+
+// Those behind `peer` take part, and do nothing by themselves.
+void seat_peers(std::span<const Statement> lines, Cast& cast);
+
+// Gives the lines `at` and `on` to those who say them.
+void hand_out_lines(std::span<const Statement> lines, const ProtocolTypes& protocol,
+                    const Vocabulary& vocabulary, Cast& cast);
+
+}  // namespace dsys::sim

@@ -1,0 +1,57 @@
+// All that a grade asks for: which runs it makes, and which check pays for what breaks in them.
+#pragma once
+
+#include "common/study/grading.hpp"
+
+#include <functional>
+#include <string_view>
+#include <vector>
+
+namespace dsys::study {
+
+// Whether a run is one that the check asks for.
+bool concerns(const Check& check, const GradedRun& run);
+
+class Demand {
+ public:
+  // Of the checks up to a stage; if a group is named, only its runs are made.
+  Demand(const Rubric& rubric, unsigned stage, std::string_view group);
+
+  const std::vector<const Check*>& checks() const { return checks_; }
+
+  // Runs are made in three rounds, each from what the ones before came to: all as they are, drills
+  // with one fault, and with two.
+  using ResultOf = std::function<const check::RunResult&(const GradedRun& run)>;
+  std::vector<GradedRun> first_runs() const;
+  std::vector<GradedRun> drilled_runs(const std::vector<GradedRun>& made, const ResultOf& result_of,
+                                      const check::Patience& patience) const;
+  std::vector<GradedRun> paired_runs(const std::vector<GradedRun>& made, const ResultOf& result_of,
+                                     const check::Patience& patience) const;
+
+  // A broken property costs whoever asks for it in this run. If nobody does, and it must hold
+  // everywhere, it costs the first stage that has both the run and the property. That is so
+  // whichever stages are graded: points that are won stay won.
+  bool pays_for(const Check& check, const GradedRun& run,
+                const check::PropertyText& property) const;
+
+ private:
+  struct Staged {
+    const Check* check = nullptr;
+    unsigned stage = 0;
+  };
+
+  void add_runs_of(const Check& check);
+  GradedRun run_of(const Drill& drill, check::Misfortune misfortune) const;
+
+  const Rubric& rubric_;
+  std::vector<Staged> whole_;  // of all stages
+  std::vector<const Check*> checks_;
+  std::vector<std::string_view> properties_;
+  std::vector<std::string_view> scenarios_;
+  std::vector<std::string_view> drilled_;
+  std::vector<std::string_view> searches_;
+  std::vector<Drill> singles_;  // each with one mishap
+  std::vector<Drill> paired_;
+};
+
+}  // namespace dsys::study
