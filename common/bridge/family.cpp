@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -102,6 +103,15 @@ FamilyUse use_of(const std::vector<pid_t>& family) {
     use.wants_to_run = use.wants_to_run || wants_to_run(member);
   }
   return use;
+}
+
+bool heeds_hash_seed(const std::vector<pid_t>& family) {
+  return std::any_of(family.begin(), family.end(), [](pid_t member) {
+    std::error_code gone;
+    const std::string name =
+        files::read_symlink(fmt::format("/proc/{}/exe", member), gone).filename().string();
+    return name.starts_with("python") || name.starts_with("pypy") || name.starts_with("perl");
+  });
 }
 
 }  // namespace dsys::bridge

@@ -22,4 +22,7 @@ struct FamilyUse {
 std::vector<pid_t> family_of(pid_t process, std::size_t most);
 FamilyUse use_of(const std::vector<pid_t>& family);
 
+// Whether one of them is an interpreter that takes its hash seed from the environment.
+bool heeds_hash_seed(const std::vector<pid_t>& family);
+
 }  // namespace dsys::bridge

@@ -133,6 +133,13 @@ std::string_view Program::ask(std::string_view line) {
   return answer;
 }
 
+bool Program::does_for(unsigned hash_seed) {
+  if (!heeds_hash_seed_) {
+    heeds_hash_seed_ = heeds_hash_seed(family_of(keeper_, limits_.processes_max + 1));
+  }
+  return hash_seed == hash_seed_ || !*heeds_hash_seed_;
+}
+
 Program::Effort Program::effort() const {
   const Duration computing = spent_.cpu - spent_.cpu_before.value_or(spent_.cpu);
   return {.size = consumed_, .time = computing + spent_.idle};
@@ -293,7 +300,7 @@ std::unique_ptr<Program> IdlePrograms::take(unsigned hash_seed) {
   const std::scoped_lock lock(mutex_);
   const auto found =
       std::find_if(idle_.rbegin(), idle_.rend(), [&](const std::unique_ptr<Program>& one) {
-        return one->core() == core_of_this_thread() && one->hash_seed() == hash_seed;
+        return one->core() == core_of_this_thread() && one->does_for(hash_seed);
       });
   if (found == idle_.rend()) return nullptr;
   std::unique_ptr<Program> program = std::move(*found);

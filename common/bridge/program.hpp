@@ -93,7 +93,9 @@ class Program {
   void forget_last_words();
 
   int core() const { return core_; }  // where it runs; -1: anywhere
-  unsigned hash_seed() const { return hash_seed_; }
+
+  // Whether it hashes as if it had been started with this seed. Asked once it has answered.
+  bool does_for(unsigned hash_seed);
 
  private:
   // Of the program's time, since a question.
@@ -115,6 +117,7 @@ class Program {
   Limits limits_;
   int core_;
   unsigned hash_seed_;
+  std::optional<bool> heeds_hash_seed_;
   pid_t keeper_ = -1;  // its parent: see keeper.hpp
   int input_ = -1;     // we write, it reads
   int output_ = -1;    // it writes, we read

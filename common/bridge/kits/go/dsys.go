@@ -101,7 +101,7 @@ func Run(create func() Node) {
 		}
 	}()
 	talk := conversation{create: create, renews: leavesNothing(create)}
-	input := bufio.NewReaderSize(pipe(syscall.Stdin), 1<<16)
+	input := bufio.NewReaderSize(events{&talk}, 1<<16)
 	for {
 		line, err := input.ReadBytes('\n')
 		if len(line) > 0 {
@@ -262,7 +262,7 @@ func readEvent(line []byte) event {
 type conversation struct {
 	create  func() Node
 	renews  bool
-	node    Node
+	node    Node // nil between lives
 	context *Context
 	states  *stateTable // when dsys explores
 }
@@ -277,6 +277,7 @@ func (c *conversation) answer(e event) {
 		c.context.play(c.node, e)
 		answerWith(nil, fmt.Sprintf(`,"renews":%t`, c.renews))
 	case e.Event == "end":
+		c.node = nil
 		answerWith(nil, "")
 	case c.states == nil:
 		c.context.play(c.node, e)
@@ -314,40 +315,38 @@ func (c *Context) play(node Node, e event) {
 // Answers go where standard output went at the start. From then on standard output is standard
 // error, so that a forgotten fmt.Println ends up among the program's own words.
 var answers = func() *bufio.Writer {
-	firstStdout, os.Stdout = os.Stdout, os.Stderr
-	return bufio.NewWriterSize(pipe(syscall.Stdout), 1<<16)
+	protocol := os.Stdout
+	os.Stdout = os.Stderr
+	return bufio.NewWriterSize(output{protocol}, 1<<16)
 }()
 
-var firstStdout *os.File // the collector would close it
+// Standard input. Within a life it is read without the scheduler, which would wake another thread for
+// each event. Between lives the wait may be long, and the scheduler would keep looking at it.
+type events struct{ talk *conversation }
 
-// A file that is waited for without the scheduler, which would wake another thread for each event.
-type pipe uintptr
-
-func (p pipe) Read(into []byte) (int, error) {
-	count, err := p.call(syscall.SYS_READ, into)
-	if count == 0 && err == nil {
-		return 0, io.EOF
-	}
-	return count, err
-}
-
-func (p pipe) Write(text []byte) (written int, err error) {
-	for count := 0; written < len(text) && err == nil; written += count {
-		count, err = p.call(syscall.SYS_WRITE, text[written:])
-	}
-	return written, err
-}
-
-func (p pipe) call(what uintptr, buffer []byte) (int, error) {
-	for {
-		count, _, err := syscall.RawSyscall(what, uintptr(p), uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer)))
-		if err == 0 {
+func (e events) Read(into []byte) (int, error) {
+	if e.talk.node != nil {
+		count, _, err := syscall.RawSyscall(syscall.SYS_READ, 0, uintptr(unsafe.Pointer(&into[0])), uintptr(len(into)))
+		if err == 0 && count > 0 {
 			return int(count), nil
 		}
-		if err != syscall.EINTR {
-			return 0, err
-		}
 	}
+	return os.Stdin.Read(into)
+}
+
+// Standard output, written the same way.
+type output struct{ file *os.File }
+
+func (o output) Write(text []byte) (int, error) {
+	count, _, err := syscall.RawSyscall(syscall.SYS_WRITE, 1, uintptr(unsafe.Pointer(&text[0])), uintptr(len(text)))
+	if err != 0 {
+		count = 0
+	}
+	if int(count) == len(text) {
+		return len(text), nil
+	}
+	more, failure := o.file.Write(text[count:])
+	return int(count) + more, failure
 }
 
 func answerWith(effects []byte, moreMembers string) {
