@@ -31,6 +31,7 @@ struct Sweep {
   const Scenario* scenario = nullptr;
   std::uint64_t events = 0;
   std::map<std::string_view, std::uint64_t> seen;  // sometimes-properties: in how many seeds
+  std::map<std::string_view, std::uint64_t> not_judged{};  // the same, of runs that were too short
   std::uint64_t broken_seeds = 0;
   std::optional<Breakdown> first{};  // of the first broken seed
 };
@@ -38,6 +39,7 @@ struct Sweep {
 void add_run(Sweep& sweep, const check::RunResult& result, const check::RunOptions& run) {
   sweep.events += result.events;
   for (const check::Verdict& one : result.verdicts) {
+    if (one.outcome == check::Verdict::Outcome::not_judged) ++sweep.not_judged[one.text.id];
     if (one.text.kind != check::PropertyKind::sometimes) continue;
     sweep.seen[one.text.id] += one.outcome == check::Verdict::Outcome::seen ? 1 : 0;
   }
@@ -79,24 +81,33 @@ void print_sweep(const Problem& problem, const Sweep& sweep, const CheckOptions&
     terminal.paragraph(
         fmt::format("{} {}: seen in {} of {} seeds", id, property.name, seeds, options.seeds), 9);
   }
+  for (const auto& [id, seeds] : sweep.not_judged) {
+    terminal.paragraph(fmt::format("{} {}: not judged in {} of {} seeds, whose runs end too soon",
+                                   id, find_property(problem, id)->name, seeds, options.seeds),
+                       9);
+  }
   if (fine) return;
   terminal.line(fmt::format("         in {} of {} seeds, first in seed {}:", sweep.broken_seeds,
                             options.seeds, sweep.first->run.seed));
   print_breakdown(problem, *sweep.first, options.implementation, terminal);
 }
 
-std::string sweep_json(const Problem& problem, const Sweep& sweep, const CheckOptions& options) {
-  std::string seen;
-  for (const auto& [id, seeds] : sweep.seen) {
-    seen += fmt::format("{}{}:{}", seen.empty() ? "" : ",", json_quoted(id), seeds);
+std::string counts_json(const std::map<std::string_view, std::uint64_t>& counts) {
+  std::string members;
+  for (const auto& [id, seeds] : counts) {
+    members += fmt::format("{}{}:{}", members.empty() ? "" : ",", json_quoted(id), seeds);
   }
+  return "{" + members + "}";
+}
+
+std::string sweep_json(const Problem& problem, const Sweep& sweep, const CheckOptions& options) {
   const std::string first = sweep.first ? std::to_string(sweep.first->run.seed) : "null";
   return fmt::format(
       R"({{"name":{},"id":{},"events":{},"broken_seeds":{},"first_broken_seed":{},{},)"
-      R"("seen":{{{}}}}})",
+      R"("seen":{},"not_judged":{}}})",
       json_quoted(sweep.scenario->name), json_quoted(sweep.scenario->id), sweep.events,
       sweep.broken_seeds, first, breakdown_members(problem, sweep.first, options.implementation),
-      seen);
+      counts_json(sweep.seen), counts_json(sweep.not_judged));
 }
 
 std::vector<const Scenario*> chosen_scenarios(const Problem& problem, const std::string& word) {

@@ -72,7 +72,38 @@ TEST_CASE("start writes a kit that runs as it is, and never overwrites") {
   CHECK(run_dsys("raft start").status == 2);
 }
 
+TEST_CASE("start takes a new repository for empty, and leaves its README alone") {
+  const Ran ran = run_shell(
+      "mkdir .git && echo ours >README.md && touch LICENSE .gitignore && dsys raft start . && "
+      "cat README.md KIT.md");
+  CHECK(ran.status == 0);
+  CHECK(has(ran.out, "Read KIT.md there first"));
+  CHECK(has(ran.out, "ours\n# Raft"));
+}
+
 // --- grade ---
+
+TEST_CASE("why a program cannot be started is told, and no story") {
+  const auto told = [](const std::string& making) {
+    return run_shell(making + " && dsys raft grade --exec ./x").out;
+  };
+  CHECK(has(told("mkdir x"), "this is a folder"));
+  CHECK(has(told("touch x"), "try chmod +x"));
+  CHECK(has(told("echo '#!/no/python' >x && chmod +x x"), "the interpreter"));
+  CHECK(has(told("true"), "there is no such program"));
+  CHECK_FALSE(has(told("true"), "Scenario"));
+}
+
+TEST_CASE("each life has another hash seed than those before it, and the same in the same run") {
+  const std::string run =
+      "dsys raft demo election --nodes 3 --length 50ms --script '10ms crash n1' "
+      "--script '20ms restart n1' --exec 'sh node' >out; ";
+  const Ran ran = run_shell(
+      R"(echo 'echo $PYTHONHASHSEED >>seeds; while read x; do echo {\"effects\":[]}; done' >node; )"
+      "export PYTHONHASHSEED=0; " +
+      run + "mv seeds first; " + run + "cmp first seeds && sort -u seeds | wc -l");
+  CHECK(ran.out == "4\n");
+}
 
 TEST_CASE("a program that does not start, or a folder that is no kit, is told in words") {
   const Ran missing = run_dsys("raft grade --exec /no/such/program");

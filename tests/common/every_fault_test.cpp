@@ -1,10 +1,12 @@
 #include "common/check/every_fault.hpp"
+#include "common/check/pairs.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace dsys::check {
@@ -35,6 +37,11 @@ TEST_CASE("each mishap strikes where it can matter, and is mended") {
   CHECK(faults_at(send, Mishap::power_loss) == Texts{"event 7 power-loss n1", "600ms restart n1"});
   CHECK(faults_at(send, Mishap::blackout) == Texts{"event 7 power-loss n1", "110ms restart n1"});
   CHECK(faults_at(send, Mishap::crash).empty());  // that is before an input
+  CHECK(faults_at(send, Mishap::doubled) == Texts{"event 7 repeat-message 1ms"});
+  CHECK(faults_at(send, Mishap::overtaken) == Texts{"event 7 delay-message 30ms"});
+  CHECK(faults_at(send, Mishap::unsynced).empty());
+  CHECK(faults_at(place(6, EventKind::write), Mishap::unsynced) ==
+        Texts{"event 6 crash n1", "110ms restart n1"});
   const Place input = place(8, EventKind::deliver);
   CHECK(faults_at(input, Mishap::crash) == Texts{"event 8 crash n1", "600ms restart n1"});
   CHECK(faults_at(input, Mishap::pause) == Texts{"event 8 pause n1", "600ms resume n1"});
@@ -64,6 +71,24 @@ TEST_CASE("of many places some are tried, of each mishap as many, and what is ra
                       [](const Misfortune& one) { return one.moment == "n1 writes"; }) == 4);
   CHECK(spread(all, 1000).size() == all.size());
   CHECK(spread(all, 1).size() == 2);
+}
+
+TEST_CASE("a second fault strikes first what only the first has caused, and for the same key") {
+  const auto send = [](std::uint64_t event, std::string_view type, std::uint64_t key) {
+    Place one = place(event, EventKind::send);
+    one.type = type;
+    one.subjects = key;
+    return one;
+  };
+  const Patience patience{.long_time = 500ms};
+  const std::vector usual{send(1, "Ping", 0), send(2, "Ask", 1), send(3, "Ping", 0)};
+  const Misfortune first = misfortune_at(usual[1], Mishap::lost, patience);
+  const std::vector after{usual[0], usual[1], usual[2], send(4, "Undo", 2), send(5, "Undo", 1)};
+  const std::vector<Misfortune> pairs = pairs_of(usual, std::vector{Aftermath{&first, after}},
+                                                 std::vector{Mishap::lost}, patience, 5);
+  REQUIRE(pairs.size() == 2);
+  CHECK(pairs[0].faults == Texts{"event 2 lose-message", "event 5 lose-message"});
+  CHECK(pairs[1].faults == Texts{"event 2 lose-message", "event 3 lose-message"});
 }
 
 }  // namespace dsys::check

@@ -23,6 +23,11 @@ struct OwesAtTheEnd {
   }
 };
 
+struct WaitsASecond {
+  static std::optional<std::string> observe(const Event& /*event*/) { return std::nullopt; }
+  static Duration waits_for() { return 1s; }
+};
+
 Monitor watched(PropertyKind kind) {
   return Monitor({kind == PropertyKind::sometimes
                       ? sometimes<BreaksAtThree>("T-1", "at three", "sentence")
@@ -66,6 +71,19 @@ TEST_CASE("a sometimes-property is seen or not seen, and never broken") {
   show(monitor, 3);
   CHECK(monitor.verdicts()[0].outcome == Verdict::Outcome::seen);
   CHECK_FALSE(monitor.any_broken());
+}
+
+TEST_CASE("what is owed, and not yet overdue when the run ends, is not judged") {
+  const auto verdict_at = [](const Ending& ending) {
+    Monitor monitor({eventually<WaitsASecond>({"T-3", "in a second", "s", "s"})});
+    monitor.observe({.number = 1, .time = 700ms, .kind = EventKind::fault});
+    monitor.finish(ending);
+    return monitor.verdicts()[0];
+  };
+  CHECK(verdict_at({.time = 1s}).outcome == Verdict::Outcome::not_judged);
+  CHECK(verdict_at({.time = 1s}).reason == "needs " + dsys::to_string(1'700ms));
+  CHECK(verdict_at({.time = 2s}).outcome == Verdict::Outcome::holds);
+  CHECK(verdict_at({.time = 2s, .exhausted = true}).outcome == Verdict::Outcome::not_judged);
 }
 
 }  // namespace dsys::check

@@ -130,15 +130,39 @@ TEST_CASE("a grade can be written for JUnit and for Gradescope") {
 }
 
 TEST_CASE("grades are kept in the progress, the best ones") {
-  const std::string grade = "dsys hashring grade --exec '" + program + " hashring node";
   const Ran ran =
-      run_shell(grade + "' >/dev/null; " + grade +
-                " --flaw hot-key' >/dev/null; dsys progress --json; dsys | grep -A1 hashring");
+      run_shell("echo '" + program +
+                " hashring node \"$@\"' >mine; dsys hashring grade --exec 'sh mine' >out; "
+                "dsys hashring grade --exec 'sh mine --flaw hot-key' >out; "
+                "dsys progress --json; dsys | grep -A1 hashring");
   const Json json = Json::parse(ran.out.substr(0, ran.out.find('\n')));
   CHECK(json["problems"][2]["name"] == "hashring");
   CHECK(json["problems"][2]["grade"]["points"] == 100);
   CHECK(json["problems"][2]["stage"] == 5);
   CHECK(has(ran.out, "grade 100 of 100, stage 5"));
+}
+
+TEST_CASE("what the reference or a flaw earns is not the learner's") {
+  const Ran ran = run_shell(
+      "dsys hashring grade --impl reference --stage 1; "
+      "dsys hashring grade --impl flaw:hot-key --stage 1; dsys progress --json >&2");
+  CHECK(has(ran.out, "20 of 20 points"));
+  CHECK(Json::parse(ran.err)["problems"][2]["stage"] == 0);
+}
+
+TEST_CASE("a grade that stops at the first loss has no score, and fails however little is lost") {
+  const Ran ran = run_dsys("hashring grade --impl flaw:hot-key --first-loss --json");
+  CHECK(ran.status == 1);
+  CHECK(Json::parse(ran.out)["score"].is_null());
+  CHECK(Json::parse(ran.out)["groups"][0]["points"].is_null());
+}
+
+TEST_CASE("one group can be graded by itself") {
+  const Json one = graded("hashring", "--flaw no-wrap", "--group A");
+  REQUIRE(one["groups"].size() == 1);
+  CHECK(one["score"] < one["of"]);
+  check_refused(run_dsys("hashring grade --exec true --group Z9"), "--group");
+  check_refused(run_dsys("hashring grade --exec true --group A --stage 1"), "give one");
 }
 
 }  // namespace dsys

@@ -115,7 +115,7 @@ TEST_CASE("what breaks under one fault costs the check that asks for the drill")
   CHECK(lost.groups[1].losses[0].misfortune->faults.front() == "event 3 power-loss n1");
 }
 
-TEST_CASE("what must always hold costs its own check wherever it breaks; what is owed does not") {
+TEST_CASE("what must always hold costs points wherever it breaks; what is owed does not") {
   const auto in_plain = [](std::string_view broken) {
     return graded([=](const GradedRun& run, std::string_view property) {
       return property == broken && run.scenario == "plain";
@@ -133,14 +133,42 @@ TEST_CASE("a stage is not charged for what a later one asks") {
   CHECK(first.of == 30);
 }
 
+TEST_CASE("points that are won stay won, whatever breaks in a run of a later stage") {
+  const Grade all = graded([](const GradedRun& run, std::string_view property) {
+    return property == "S1" && run.scenario == "other";
+  });
+  CHECK(all.groups[0].points == 30);
+  CHECK(all.groups[1].points == 0);
+  CHECK(all.stage_reached == 1);
+}
+
+TEST_CASE("what breaks only under two faults costs a drill that has pairs") {
+  Rubric paired = rubric();
+  const auto points = [&] {
+    return grade(paired,
+                 {.patience = {.long_time = 500ms},
+                  .run =
+                      [](const GradedRun& run) {
+                        return run_of(run, [](const GradedRun& one, std::string_view property) {
+                          return property == "L1" && one.misfortune && one.misfortune->is_pair;
+                        });
+                      }})
+        .points;
+  };
+  CHECK(points() == 100);
+  paired.stages[1].groups[0].checks[0].drills[0].pairs = 1;
+  CHECK(points() == 30);
+}
+
 TEST_CASE("a grade may stop at the first lost point") {
   const Grade lost = grade(rubric(), {.stops_at_loss = true, .run = [](const GradedRun& run) {
                                         return run_of(run, [](const GradedRun& one, auto&&) {
                                           return one.scenario == "plain" && one.seed == 2;
                                         });
                                       }});
-  CHECK(lost.points < 100);
-  CHECK(lost.runs == 3);  // no scenario has its second seed before all have had their first
+  CHECK(lost.was_stopped);
+  CHECK_FALSE(lost.passed(0));
+  CHECK(lost.runs == 4);  // no scenario has its second seed before all, and drills, had a first
   const Grade idle = grade(rubric(), {.stops_at_loss = true, .run = [](const GradedRun& run) {
                                         Outcome outcome =
                                             run_of(run, [](auto&&...) { return false; });
@@ -174,8 +202,8 @@ TEST_CASE(
   REQUIRE(lost.groups[1].losses.size() == 1);
   CHECK(lost.groups[1].losses[0].run == RunKind::search);
   CHECK(lost.groups[1].losses[0].way == broken.way);
-  broken.result.verdicts[0].text.id = "S1";  // whose check does not search
-  CHECK(with(broken).points == 70);
+  broken.result.verdicts[0].text.id = "S1";  // whose stage does not search, and keeps its points
+  CHECK(with(broken).points == 30);
   Outcome failed;
   failed.result.failure = {.what = "ended"};
   CHECK(with(failed).points == 30);
