@@ -45,7 +45,6 @@ import (
 	"sort"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 	"unsafe"
 )
@@ -101,7 +100,7 @@ func Run(create func() Node) {
 		}
 	}()
 	talk := conversation{create: create, renews: leavesNothing(create)}
-	input := bufio.NewReaderSize(events{&talk}, 1<<16)
+	input := bufio.NewReaderSize(os.Stdin, 1<<16)
 	for {
 		line, err := input.ReadBytes('\n')
 		if len(line) > 0 {
@@ -262,7 +261,7 @@ func readEvent(line []byte) event {
 type conversation struct {
 	create  func() Node
 	renews  bool
-	node    Node // nil between lives
+	node    Node
 	context *Context
 	states  *stateTable // when dsys explores
 }
@@ -277,7 +276,6 @@ func (c *conversation) answer(e event) {
 		c.context.play(c.node, e)
 		answerWith(nil, fmt.Sprintf(`,"renews":%t`, c.renews))
 	case e.Event == "end":
-		c.node = nil
 		answerWith(nil, "")
 	case c.states == nil:
 		c.context.play(c.node, e)
@@ -317,37 +315,8 @@ func (c *Context) play(node Node, e event) {
 var answers = func() *bufio.Writer {
 	protocol := os.Stdout
 	os.Stdout = os.Stderr
-	return bufio.NewWriterSize(output{protocol}, 1<<16)
+	return bufio.NewWriterSize(protocol, 1<<16)
 }()
-
-// Standard input. Within a life it is read without the scheduler, which would wake another thread for
-// each event. Between lives the wait may be long, and the scheduler would keep looking at it.
-type events struct{ talk *conversation }
-
-func (e events) Read(into []byte) (int, error) {
-	if e.talk.node != nil {
-		count, _, err := syscall.RawSyscall(syscall.SYS_READ, 0, uintptr(unsafe.Pointer(&into[0])), uintptr(len(into)))
-		if err == 0 && count > 0 {
-			return int(count), nil
-		}
-	}
-	return os.Stdin.Read(into)
-}
-
-// Standard output, written the same way.
-type output struct{ file *os.File }
-
-func (o output) Write(text []byte) (int, error) {
-	count, _, err := syscall.RawSyscall(syscall.SYS_WRITE, 1, uintptr(unsafe.Pointer(&text[0])), uintptr(len(text)))
-	if err != 0 {
-		count = 0
-	}
-	if int(count) == len(text) {
-		return len(text), nil
-	}
-	more, failure := o.file.Write(text[count:])
-	return int(count) + more, failure
-}
 
 func answerWith(effects []byte, moreMembers string) {
 	answers.WriteString(`{"effects":[`)
