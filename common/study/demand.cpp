@@ -60,6 +60,10 @@ bool concerns(const Check& check, const GradedRun& run) {
                      [&](const Drill& drill) { return is_run_of(drill, run); });
 }
 
+bool asks_for(const Check& check, const GradedRun& run, std::string_view property) {
+  return contains(check.properties, property) && concerns(check, run);
+}
+
 Demand::Demand(const Rubric& rubric, unsigned stage, std::string_view group) : rubric_(rubric) {
   for (unsigned number = 1; number <= rubric.stages.size(); ++number) {
     for (const Group& one : rubric.stages[number - 1].groups) {
@@ -162,7 +166,7 @@ bool Demand::pays_for(const Check& check, const GradedRun& run,
     return contains(one.check->properties, property.id);
   };
   const auto runs = [&](const Staged& one) { return concerns(*one.check, run); };
-  const auto asks = [&](const Staged& one) { return names(one) && runs(one); };
+  const auto asks = [&](const Staged& one) { return asks_for(*one.check, run, property.id); };
   if (std::any_of(whole_.begin(), whole_.end(), asks)) return asks({&check});
   const bool counts =
       property.kind == check::PropertyKind::always || contains(rubric_.everywhere, property.id);

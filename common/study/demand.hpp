@@ -11,6 +11,7 @@ namespace dsys::study {
 
 // Whether a run is one that the check asks for.
 bool concerns(const Check& check, const GradedRun& run);
+bool asks_for(const Check& check, const GradedRun& run, std::string_view property);
 
 class Demand {
  public:

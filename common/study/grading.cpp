@@ -8,6 +8,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <map>
 #include <mutex>
 #include <set>
 #include <tuple>
@@ -129,14 +130,16 @@ std::uint64_t length_of(const Loss& loss) {
   return loss.verdict.event == 0 ? UINT64_MAX : loss.verdict.event;
 }
 
-// Looks at the runs for one check.
+// Looks at the runs for one check after the other, in the order of the rubric.
 class Examiner {
  public:
-  Examiner(const Check& check, const Demand& demand, const std::vector<GradedRun>& runs,
+  Examiner(const Demand& demand, const std::vector<GradedRun>& runs,
            const std::vector<Made>& outcomes)
-      : check_(check), demand_(demand), runs_(runs), outcomes_(outcomes) {}
+      : demand_(demand), runs_(runs), outcomes_(outcomes) {}
 
-  std::optional<Loss> loss() {
+  std::optional<Loss> loss_in(const Check& check) {
+    check_ = &check;
+    worst_.reset();
     for (std::size_t i = 0; i < runs_.size(); ++i) look_at(runs_[i], outcomes_[i]);
     if (!worst_) look_for_witnesses();
     return worst_;
@@ -144,7 +147,7 @@ class Examiner {
 
  private:
   void look_at(const GradedRun& run, const Made& outcome) {
-    const bool is_mine = concerns(check_, run);
+    const bool is_mine = concerns(*check_, run);
     if (!outcome.was_run) {
       if (is_mine) consider(loss_of(run, Loss::Kind::not_run));
       return;
@@ -157,7 +160,8 @@ class Examiner {
       return consider(std::move(loss));
     }
     for (const check::Verdict& verdict : outcome.result.verdicts) {
-      if (verdict.is_broken() && demand_.pays_for(check_, run, verdict.text)) {
+      if (verdict.is_broken() && pays_for(run, verdict.text)) {
+        first_payers_.emplace(verdict.text.id, check_);
         Loss loss = with(loss_of(run, Loss::Kind::broken), verdict);
         loss.way = outcome.way;
         consider(std::move(loss));
@@ -165,20 +169,28 @@ class Examiner {
     }
     if (!is_mine || !outcome.result.ending.exhausted) return;
     // Of a run that was cut short nobody can say what would have come in the end.
-    for (const std::string_view property : check_.properties) {
+    for (const std::string_view property : check_->properties) {
       const bool is_undecided =
           verdict_of(outcome.result, property).text.kind == check::PropertyKind::eventually;
       if (is_undecided) consider(loss_of(run, Loss::Kind::storm));
     }
   }
 
+  // A mistake that has cost points already costs no more of a check that does not ask for it.
+  bool pays_for(const GradedRun& run, const check::PropertyText& property) const {
+    if (!demand_.pays_for(*check_, run, property)) return false;
+    const auto payer = first_payers_.find(property.id);
+    return payer == first_payers_.end() || payer->second == check_ ||
+           asks_for(*check_, run, property.id);
+  }
+
   // In the runs without a misfortune. Where there are scenarios, they show enough: a drill about an
   // answer may elect nobody.
   void look_for_witnesses() {
-    for (const std::string_view witness : check_.witnesses) {
-      for (const auto scenario : check_.scenarios) look_for(scenario, RunKind::scenario, witness);
-      if (!check_.scenarios.empty()) continue;
-      for (const Drill& drill : check_.drills) look_for(drill.scenario, RunKind::drill, witness);
+    for (const std::string_view witness : check_->witnesses) {
+      for (const auto scenario : check_->scenarios) look_for(scenario, RunKind::scenario, witness);
+      if (!check_->scenarios.empty()) continue;
+      for (const Drill& drill : check_->drills) look_for(drill.scenario, RunKind::drill, witness);
     }
   }
   void look_for(std::string_view scenario, RunKind kind, std::string_view witness) {
@@ -198,7 +210,7 @@ class Examiner {
   Loss loss_of(const GradedRun& run, Loss::Kind kind) const {
     Loss loss;
     loss.kind = kind;
-    loss.points = check_.points;
+    loss.points = check_->points;
     loss.run = run.kind;
     loss.scenario = run.scenario;
     loss.seed = run.seed;
@@ -220,17 +232,18 @@ class Examiner {
     if (!worst_ || rank(loss) < rank(*worst_)) worst_ = std::move(loss);
   }
 
-  const Check& check_;
   const Demand& demand_;
   const std::vector<GradedRun>& runs_;
   const std::vector<Made>& outcomes_;
+  std::map<std::string_view, const Check*> first_payers_;  // by property
+  const Check* check_ = nullptr;
   std::optional<Loss> worst_;
 };
 
 void make_runs(const Demand& demand, const GradingOptions& options, std::vector<GradedRun>& runs,
                std::vector<Made>& outcomes) {
   const auto is_lost = [&](const Check* check) {
-    return Examiner(*check, demand, runs, outcomes).loss().has_value();
+    return Examiner(demand, runs, outcomes).loss_in(*check).has_value();
   };
   const Demand::ResultOf result_of = [&](const GradedRun& run) -> const check::RunResult& {
     return outcomes[static_cast<std::size_t>(&run - runs.data())].result;
@@ -289,9 +302,10 @@ Grade grade(const Rubric& rubric, const GradingOptions& options) {
   std::vector<GradedRun> runs;
   std::vector<Made> outcomes;
   make_runs(demand, options, runs, outcomes);
+  Examiner examiner(demand, runs, outcomes);
   for (GroupResult& result : groups) {
     for (const Check& check : result.group->checks) {
-      auto loss = Examiner(check, demand, runs, outcomes).loss();
+      auto loss = examiner.loss_in(check);
       if (!loss) result.points += check.points;
       if (loss) result.losses.push_back(*std::move(loss));
     }

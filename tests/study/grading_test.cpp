@@ -142,6 +142,13 @@ TEST_CASE("points that are won stay won, whatever breaks in a run of a later sta
   CHECK(all.stage_reached == 1);
 }
 
+TEST_CASE("a mistake that its own stage has paid for costs nothing in a later one's runs") {
+  const Grade all =
+      graded([](const GradedRun&, std::string_view property) { return property == "S1"; });
+  CHECK(all.groups[0].points == 0);
+  CHECK(all.groups[1].points == 70);
+}
+
 TEST_CASE("what breaks only under two faults costs a drill that has pairs") {
   Rubric paired = rubric();
   const auto points = [&] {
