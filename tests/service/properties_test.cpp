@@ -6,8 +6,10 @@
 
 #include <doctest/doctest.h>
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 namespace dsys::service {
 namespace {
@@ -134,6 +136,134 @@ TEST_CASE("a caller does not go back to an older list") {
   CallerCourt court("SV-S12");
   CHECK_FALSE(court.gets(n1, r1, Instances{"", 4, {at_p1}}));
   CHECK(court.sends(n1, r1, Watch{"", 4}));
+}
+
+TEST_CASE("the first revision of a life is not the last one of the life before") {
+  for (const Revision first : {6U, 7U}) {
+    RegistryCourt court("SV-S2");
+    court.gets(n1, p1, Deregistration{at_p1.id});
+    CHECK_FALSE(court.lists({"stock", 6, {}}));
+    court.happens(EventKind::restart, n1);
+    CHECK(court.lists({"stock", first, {}}) == (first == 6));
+  }
+}
+
+TEST_CASE("a watch gets Compacted once") {
+  RegistryCourt court("SV-S14");
+  court.gets(n1, c1, Watch{"stock", 99});
+  CHECK_FALSE(court.sends(n1, c1, Compacted{"stock", 99}));
+  CHECK(court.sends(n1, c1, Compacted{"stock", 99}));
+}
+
+TEST_CASE("changes name an id once") {
+  for (const std::size_t times : {1U, 2U}) {
+    RegistryCourt court("SV-S14");
+    court.gets(n1, c1, Watch{"stock", 5});
+    court.gets(n1, p2, Registration{"stock", at_p2});
+    const Changes news{"stock", 5, 6, std::vector<Instance>(times, at_p2), {}};
+    CHECK(court.sends(n1, c1, news) == (times == 2));
+  }
+}
+
+TEST_CASE("a caller watches its own service") {
+  CHECK_FALSE(CallerCourt("SV-S12").sends(n1, r1, Watch{"", 5}));
+  CHECK(CallerCourt("SV-S12").sends(n1, r1, Watch{"mail", 5}));
+}
+
+TEST_CASE("a caller that gets its own list again and again must watch it, unless after Compacted") {
+  for (const bool is_compacted : {false, true}) {
+    CallerCourt court("SV-S12");
+    if (is_compacted) court.gets(n1, r1, Compacted{"", 4});
+    for (int poll = 1; poll <= 3; ++poll) {
+      court.now = poll * 200ms;
+      CHECK_FALSE(court.sends(n1, r1, Lookup{}));
+      CHECK_FALSE(court.gets(n1, r1, Instances{"", 5, {at_p1, at_p2}}));
+    }
+    court.now = 800ms;
+    CHECK(court.sends(n1, r1, Lookup{}) == !is_compacted);
+  }
+}
+
+TEST_CASE("an invalid is passed on only if it came in time") {
+  for (const Time time : {50ms, 150ms}) {
+    CallerCourt court("SV-S15");
+    court.now = time;
+    court.hears(1, Status::invalid);
+    CHECK(court.answers(Status::invalid) == (time == 150ms));
+  }
+}
+
+TEST_CASE("a late ok ends no row of failures, unless it has cut another attempt short") {
+  for (const bool is_retried : {false, true}) {
+    CallerCourt court("SV-S10", {.open_after = 1});
+    court.now = 120ms;
+    if (is_retried) court.calls(p2, 1, 2);
+    court.hears(1, Status::ok);
+    court.answers(Status::ok);
+    CHECK(court.passes_on(2) == !is_retried);
+  }
+}
+
+TEST_CASE("what a lower layer has given up is given up at once; a retry may wait") {
+  for (const Status status : {Status::unavailable, Status::refused}) {
+    CallerCourt court("SV-L1");
+    court.hears(1, status);
+    CHECK(court.passes_on(2) == (status == Status::unavailable));
+  }
+}
+
+TEST_CASE("the last token is spent, unless a fraction may have been rounded down") {
+  for (const std::uint32_t percent : {50U, 10U}) {
+    CallerCourt court("SV-L1", {.retry_percent = percent, .retry_burst = 1});
+    court.hears(1, Status::refused);
+    CHECK(court.answers(Status::unavailable) == (percent == 50));
+  }
+}
+
+TEST_CASE("a retry that the budget forbids costs nothing") {
+  CallerCourt court("SV-L1", {.retry_percent = 50, .retry_burst = 1});
+  court.hears(1, Status::refused);
+  court.calls(p2, 1, 2);
+  court.gets(n1, p2, CallReply{1, 2, Status::ok});
+  court.answers(Status::ok);
+  for (const RequestNumber request : {2U, 3U}) {
+    court.passes_on(request);
+    court.hears(request, Status::refused);
+    CHECK(court.sends(n1, c1, CallReply{request, 1, Status::unavailable}) == (request == 3));
+  }
+}
+
+TEST_CASE("a request that was done and comes again is not unavailable while somebody is there") {
+  for (const Status said : {Status::ok, Status::unavailable}) {
+    CallerCourt court("SV-L1");
+    court.hears(1, Status::ok);
+    court.answers(Status::ok);
+    court.gets(n1, c1, Call{.request = 1, .within = 1s});
+    CHECK(court.answers(said) == (said == Status::unavailable));
+  }
+}
+
+TEST_CASE("pauses after time-outs differ, too") {
+  for (const Duration step : {0us, 200us}) {
+    CallerCourt court("SV-S9");
+    for (RequestNumber request = 2; request <= 25; ++request) court.passes_on(request);
+    court.now = 110ms;
+    for (RequestNumber request = 1; request <= 25; ++request) {
+      CHECK_FALSE(court.calls(p2, request, 2));
+      court.now += step;
+    }
+    CHECK(court.ends(1s) == (step == 0us));
+  }
+}
+
+TEST_CASE("a run that ends before the last request is due has not judged the recovery") {
+  const auto outcome_after = [](Duration length) {
+    const problem::RunRequest request{
+        .scenario = "long-queue", .properties = {"SV-L2"}, .options = {.length = length}};
+    return problem().run(request).result.verdicts.at(0).outcome;
+  };
+  CHECK(outcome_after(3s) == check::Verdict::Outcome::not_judged);
+  CHECK(outcome_after(7s) == check::Verdict::Outcome::holds);
 }
 
 }  // namespace dsys::service

@@ -45,8 +45,13 @@ void CallerBook::enter(const Event& event) {
   if (request_of(event) == nullptr) return;
   if (const auto* const call = sent<Call>(event)) return begin_attempt(event, *call);
   const CallReply& answer = *sent<CallReply>(event);
-  requests.at(answer.request).answer = answer.status;
-  end_request(requests.at(answer.request));
+  Request& request = requests.at(answer.request);
+  const Attempt* const last = last_of(request);
+  // A late "ok" ends the attempt that it makes needless, which may count for whoever has said it.
+  const bool is_cut_short = answer.status == Status::ok && last != nullptr && !last->status;
+  if (is_cut_short && !request.heard.empty()) healths[request.heard_from].failures_least = 0;
+  request.answer = answer.status;
+  end_request(request);
 }
 
 void CallerBook::begin_request(const Event& event, const Call& call) {
@@ -59,19 +64,20 @@ void CallerBook::begin_request(const Event& event, const Call& call) {
              .call = call,
              .at = event.time,
              .heard = request.heard,
+             .heard_from = request.heard_from,
              .answer = request.answer};
   open_requests.push_back(&request);
 }
 
 void CallerBook::begin_attempt(const Event& event, const Call& call) {
   Request& request = requests.at(call.request);
+  leave_attempt(request);
   if (!request.attempts.empty()) {
     budget_most -= price_of_retry;
   } else if (!request.answer) {
     budget_least = std::min(budget_least + config.retry_percent,
                             std::int64_t{price_of_retry} * config.retry_burst);
   }
-  leave_attempt(request);
   count_turn(event, request);
   const Time end = event.time + patience_of(request, event.time);
   auto place = under_way.end();
@@ -106,11 +112,17 @@ void CallerBook::hear(const Event& event, const CallReply& reply) {
   if (found == requests.end()) return;
   Request& request = found->second;
   request.heard.push_back(reply.status);
+  request.heard_from = event.peer;
+  const auto is_meant = [&](std::size_t place) {
+    const Attempt& one = attempts[place];
+    return one.request == reply.request && one.number == reply.attempt && one.address == event.peer;
+  };
   const Attempt* const last = request.is_open ? last_of(request) : nullptr;
-  const bool is_awaited = last != nullptr && !last->status && last->number == reply.attempt &&
-                          last->address == event.peer;
+  const bool is_awaited = last != nullptr && !last->status && is_meant(request.attempts.back());
   if (!is_awaited) {
-    if (!is_failure(reply.status)) healths[event.peer].failures_least = 0;
+    // It counts for nothing, unless it is the end of a needless attempt.
+    const bool may_count = std::any_of(under_way.begin(), under_way.end(), is_meant);
+    if (may_count && !is_failure(reply.status)) healths[event.peer].failures_least = 0;
     return;
   }
   // Whether a time-out at this address came before the reply or after it cannot be known.
@@ -162,7 +174,7 @@ void CallerBook::end_request(Request& request) {
 void CallerBook::leave_attempt(const Request& request) {
   if (request.attempts.empty()) return;
   Attempt& last = attempts[request.attempts.back()];
-  if (last.is_unclear || is_retryable(request)) {
+  if (budget_most >= price_of_retry && (last.is_unclear || is_retryable(request))) {
     budget_least = std::max<std::int64_t>(budget_least - price_of_retry, 0);
   }
   if (last.status) return;
@@ -236,6 +248,13 @@ std::int64_t CallerBook::budget_promised(Time now) const {
     pausing -= !attempts[place].is_unclear && attempts[place].end > now + slack ? 1 : 0;
   }
   return pausing * price_of_retry;
+}
+
+// A budget that is kept as a fraction may be a little short of what it should be, unless all its
+// steps are quarters.
+bool CallerBook::has_token_for_all(Time now) const {
+  const std::int64_t rounding = config.retry_percent % 25 == 0 ? 0 : 1;
+  return budget_least - rounding >= budget_promised(now);
 }
 
 // Of those that began then the one that fits best. One that is under way ends by its time-out, or

@@ -29,6 +29,7 @@ struct Request {
   Time at{};
   std::vector<std::size_t> attempts;  // their places in the book
   std::vector<Status> heard;          // all replies, late ones too
+  NodeId heard_from{};                // the last of them
   std::optional<Status> answer;       // the last one; a request that comes again has one
   bool is_open = true;
 
@@ -80,6 +81,8 @@ struct CallerBook : Sight {
   bool is_retryable(const Request& request) const;
   // What the retries that may be waiting for their turn have cost.
   std::int64_t budget_promised(Time now) const;
+  // Whether the budget surely pays for them.
+  bool has_token_for_all(Time now) const;
   // Which of the uncounted attempts this is.
   std::optional<std::size_t> find_uncounted(const Attempted& counted, Time now) const;
 

@@ -50,12 +50,24 @@ Reason deadlines_are_kept(const CallerBook& book, const Event& event) {
 
 // --- SV-S15 ---
 
+// Whether an "invalid" has ended an attempt of it, or may have.
+bool is_invalid(const CallerBook& book, const Request& request) {
+  const auto says_so = [&](std::size_t place) {
+    return book.attempts[place].is_unclear || book.attempts[place].status == Status::invalid;
+  };
+  return request.answer || !book.pace.is_punctual() ||
+         std::any_of(request.attempts.begin(), request.attempts.end(), says_so);
+}
+
 Reason judge_status(const CallerBook& book, const Request& request, Status status) {
   if (request.attempts.empty() && request.answer == status) return std::nullopt;
   if (status == Status::refused || status == Status::timed_out) return "which no caller says";
   if (!is_failure(status)) {
-    if (std::count(request.heard.begin(), request.heard.end(), status) > 0) return std::nullopt;
-    return "and no instance has said so";
+    if (std::count(request.heard.begin(), request.heard.end(), status) == 0) {
+      return "and no instance has said so";
+    }
+    if (status == Status::ok || is_invalid(book, request)) return std::nullopt;
+    return "which came after its attempt had ended: only a late \"ok\" may be passed on";
   }
   if (!book.pace.is_punctual()) return std::nullopt;
   const Attempt* doubtful = nullptr;

@@ -30,12 +30,14 @@ Reason find_passed_over(const CallerBook& book, const Event& event, Claim claim)
   return std::nullopt;
 }
 
-bool must_go_on(const CallerBook& book, const Request& request, Time now) {
+bool must_go_on(const CallerBook& book, const Request& request, Status said, Time now) {
   const Duration to_spare = request.due() - now - book.config.travel_time - slack;
   const Attempt* const last = book.last_of(request);
-  if (last == nullptr) return !request.answer && to_spare > 0ns;
+  // Who says of an answered request that nothing was done, and has not before, takes it as new.
+  const bool is_new = !request.answer || (said == Status::unavailable && request.answer != said);
+  if (last == nullptr) return is_new && to_spare > 0ns;
   return !last->is_unclear && book.is_retryable(request) && to_spare > book.pause_limit(request) &&
-         book.budget_least > book.budget_promised(now);
+         book.has_token_for_all(now);
 }
 
 // It gives up, or goes where it has been, although such an address is there.
@@ -43,8 +45,8 @@ Reason find_unasked(const CallerBook& book, const Event& event, Claim claim) {
   const Request* const request = book.request_of(event);
   if (request == nullptr) return std::nullopt;
   const auto* const answer = sent<CallReply>(event);
-  const bool gives_up =
-      answer != nullptr && is_failure(answer->status) && must_go_on(book, *request, event.time);
+  const bool gives_up = answer != nullptr && is_failure(answer->status) &&
+                        must_go_on(book, *request, answer->status, event.time);
   const bool goes_back = answer == nullptr && book.was_at(*request, event.peer);
   if (!gives_up && !goes_back) return std::nullopt;
   for (const auto& [address, health] : book.healths) {
@@ -94,7 +96,7 @@ Reason find_idle(const CallerBook& book, const Event& event) {
       return fmt::format("{} has neither passed request {} on nor answered it", event.node, number);
     }
     if (!last->status || event.time > request.due()) continue;  // SV-S6
-    const bool is_done = !is_failure(*last->status) && !last->is_unclear;
+    const bool is_done = is_final(*last->status) && !last->is_unclear;
     if (!is_done && event.time - last->end <= book.config.backoff_max + 2 * slack) continue;
     return fmt::format(
         "{} has done nothing for request {} since attempt {} ended with \"{}\" at {}", event.node,

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <vector>
@@ -28,22 +29,34 @@ Reason judge_questions(const Sight& sight, const Event& event) {
                      rounded(silent), to_string(sight.config.watch_interval));
 }
 
-Reason judge_following(const Sight& sight, const Event& event) {
-  if (is_input(event)) return judge_questions(sight, event);
-  const auto* const watch = sent<Watch>(event);
-  if (watch != nullptr && watch->revision != 0) {
-    if (watch->revision >= sight.revision && sight.heard.contains(watch->revision))
-      return std::nullopt;
-    return fmt::format(
-        "{} watches from revision {}, and its list should be that of {}: it may take only a newer "
-        "list, or changes since its own revision",
-        event.node, watch->revision, sight.revision);
+Reason judge_watch(const Sight& sight, const Event& event, const Watch& watch) {
+  if (watch.service != sight.config.service) {
+    return fmt::format("{} watches \"{}\", and its service is {}", event.node, watch.service,
+                       sight.config.service);
   }
-  const auto* const lookup = sent<Lookup>(event);
-  if (lookup != nullptr && *lookup != Lookup{.service = sight.config.service}) {
+  const bool is_known = watch.revision >= sight.revision && sight.heard.contains(watch.revision);
+  if (watch.revision == 0 || is_known) return std::nullopt;
+  return fmt::format(
+      "{} watches from revision {}, and its list should be that of {}: it may take only a newer "
+      "list, or changes since its own revision",
+      event.node, watch.revision, sight.revision);
+}
+
+Reason judge_lookup(const Sight& sight, const Event& event, const Lookup& lookup) {
+  constexpr std::uint32_t polls_most = 3;
+  if (lookup != Lookup{.service = sight.config.service}) {
     return fmt::format("{} does not ask for the whole latest list of {}", event.node,
                        sight.config.service);
   }
+  if (sight.unwatched.polls < polls_most) return std::nullopt;
+  return fmt::format("{} has got the list of revision {} again {} times, and does not watch it",
+                     event.node, sight.revision, sight.unwatched.polls);
+}
+
+Reason judge_following(const Sight& sight, const Event& event) {
+  if (is_input(event)) return judge_questions(sight, event);
+  if (const auto* const watch = sent<Watch>(event)) return judge_watch(sight, event, *watch);
+  if (const auto* const lookup = sent<Lookup>(event)) return judge_lookup(sight, event, *lookup);
   if (sent<Call>(event) == nullptr || sight.listed.contains(event.peer)) return std::nullopt;
   const auto left = sight.changed_at.find(event.peer);
   if (left == sight.changed_at.end()) {

@@ -32,6 +32,11 @@ inline bool is_input(const Event& event) {
   return event.kind == EventKind::deliver || event.kind == EventKind::timer;
 }
 
+// No attempt may follow one that has ended so.
+constexpr bool is_final(Status status) {
+  return status != Status::refused && status != Status::timed_out;
+}
+
 // To the millisecond.
 inline std::string rounded(Duration duration) {
   return to_string((duration + 500us) / 1ms * 1ms);

@@ -7,9 +7,11 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace dsys::service {
@@ -32,9 +34,7 @@ Reason retries_are_few(const CallerBook& book, const Event& event) {
                        request->attempts.size() + 1, last.request, book.config.attempts);
   }
   if (!book.pace.is_punctual()) return std::nullopt;
-  const bool is_final =
-      last.status && last.status != Status::refused && last.status != Status::timed_out;
-  if (is_final && !last.is_unclear) {
+  if (last.status && is_final(*last.status) && !last.is_unclear) {
     return fmt::format("{} tries request {} again: {} has answered \"{}\", which is final",
                        event.node, last.request, last.address, enumerator_name(*last.status));
   }
@@ -51,6 +51,7 @@ struct RetriesAreSpread {
     NodeId caller{};
     Duration limit{};
     Duration length{};
+    bool follows_refusal = false;
   };
   const Books<CallerBook>& books;
   std::vector<Pause> pauses;
@@ -59,11 +60,14 @@ struct RetriesAreSpread {
     const CallerBook* const book = books.current;
     if (book == nullptr) return std::nullopt;
     const Request* const request = book->pace.is_punctual() ? retried(*book, event) : nullptr;
-    return request == nullptr ? std::nullopt : note(*book, event, *request);
+    // Of a request that comes again, earlier attempts may count for the limit or not.
+    if (request == nullptr || request->answer) return std::nullopt;
+    return note(*book, event, *request);
   }
   Reason note(const CallerBook& book, const Event& event, const Request& request) {
     const Attempt& last = *book.last_of(request);
-    const Pause pause{event.node, book.pause_limit(request), std::max(event.time - last.end, 0ns)};
+    const Pause pause{event.node, book.pause_limit(request), std::max(event.time - last.end, 0ns),
+                      last.status == Status::refused};
     pauses.push_back(pause);
     if (pause.length <= pause.limit + 2 * slack) return std::nullopt;
     return fmt::format("{} pauses for {} after attempt {} of request {}; the limit is {}",
@@ -77,7 +81,8 @@ struct RetriesAreSpread {
       limit = one.limit;
       if (Reason reason = judge_spread(limit)) return reason;
     }
-    return find_lockstep();
+    Reason reason = find_fixed_pause();
+    return reason ? reason : find_lockstep();
   }
   Reason judge_spread(Duration limit) const {
     constexpr int enough = 400;
@@ -109,6 +114,20 @@ struct RetriesAreSpread {
     return fmt::format(
         "{} of {} retries come back in one tenth of the time up to {}; a fifth of them may",
         fullest, count, to_string(limit));
+  }
+  // Chance that is used after a refusal only, or after a time-out only.
+  Reason find_fixed_pause() const {
+    constexpr std::size_t enough = 25;
+    std::map<std::pair<bool, Duration>, std::vector<Duration>> lengths;
+    for (const Pause& one : pauses) lengths[{one.follows_refusal, one.limit}].push_back(one.length);
+    for (const auto& [kind, all] : lengths) {
+      const bool is_fixed = std::count(all.begin(), all.end(), all.front()) == std::ssize(all);
+      if (!is_fixed || all.size() < enough || kind.second < 10 * slack) continue;
+      return fmt::format("after {}, all {} retries that may pause for up to {} pause for {}",
+                         kind.first ? "a refusal" : "a time-out", all.size(),
+                         to_string(kind.second), rounded(all.front()));
+    }
+    return std::nullopt;
   }
   // Two callers whose chance begins alike.
   Reason find_lockstep() const {

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -104,6 +105,9 @@ Reason judge_latest(const RegistryBook& book, const Event& event, const std::str
         "revision {} follows revision {}{}", revision, before,
         book.find(service, before)->changes ? "" : ", which was used before the restart");
   }
+  if (revision == before && !book.find(service, before)->changes) {
+    return fmt::format("revision {} is the latest, and was used before the restart", revision);
+  }
   if (revision == before || book.changes_since(book.find(service, before), event.time) != 0U) {
     return std::nullopt;
   }
@@ -187,6 +191,15 @@ Reason judge_silence(const RegistryBook& book, const Event& event) {
   return std::nullopt;
 }
 
+Reason find_named_twice(const Event& event, const Changes& news) {
+  std::vector<InstanceId> ids = news.left;
+  for (const Instance& one : news.joined) ids.push_back(one.id);
+  std::sort(ids.begin(), ids.end());
+  const auto twice = std::adjacent_find(ids.begin(), ids.end());
+  if (twice == ids.end()) return std::nullopt;
+  return fmt::format("the changes that {} hears name {} twice", event.peer, *twice);
+}
+
 Reason judge_news(const RegistryBook& book, const Event& event, const Changes& news) {
   const RegistryBook::Told* const before = book.find(news.service, news.since);
   if (before == nullptr || book.watch_of(event, {news.service, news.since}) == nullptr) {
@@ -207,6 +220,7 @@ Reason judge_news(const RegistryBook& book, const Event& event, const Changes& n
     if (before->list.contains(id)) continue;
     return fmt::format("{} has left since revision {}, and was not in it", id, news.since);
   }
+  if (Reason reason = find_named_twice(event, news)) return reason;
   const Snapshot list = changed(before->list, news);
   const RegistryBook::Told* const after = book.find(news.service, news.revision);
   Reason differs = difference(list, book.list_at(news.service, event.time));
@@ -224,6 +238,10 @@ Reason watchers_hear_everything(const RegistryBook& book, const Event& event) {
   if (const auto* const news = sent<Changes>(event)) return judge_news(book, event, *news);
   const auto* const gone = sent<Compacted>(event);
   if (gone == nullptr || book.lookup_of(event, gone->service) != nullptr) return std::nullopt;
+  if (book.watch_of(event, {gone->service, gone->revision}) == nullptr) {
+    return fmt::format("{} hears that revision {} is not kept, and has no such question open",
+                       event.peer, gone->revision);
+  }
   return judge_compaction(book, event, *gone);
 }
 

@@ -26,19 +26,22 @@ struct ItRecovers {
   int asked = 0;
   int served = 0;
   int attempts = 0;
-  Time due{};  // of the last of them
+  Time due{};  // of the last of them; until one has come, the soonest that it can be
+  Time struck_at{};
+
+  Time judged_from() const { return std::max(well_since, calm.since()) + 2s; }
 
   Reason observe(const Event& event) {
     if (event.kind == EventKind::timer) note_health(event);
-    if (event.time - std::max(well_since, calm.since()) < 2s) {
+    if (event.kind == EventKind::fault) struck_at = event.time;
+    const auto* const call = sent<Call>(event);
+    const bool is_request = call != nullptr && node_letter(event.node) == 'c';
+    if (is_request) due = std::max(event.time, judged_from()) + call->within;
+    if (event.time < judged_from()) {
       asked = served = attempts = 0;
       return std::nullopt;
     }
-    const auto* const call = sent<Call>(event);
-    if (call != nullptr && node_letter(event.node) == 'c') {
-      if (asked++ == 0) first = call->request;
-      due = event.time + call->within;
-    }
+    if (is_request && asked++ == 0) first = call->request;
     if (asked == 0) return std::nullopt;
     if (call != nullptr && node_letter(event.peer) == 'p' && call->request >= first) ++attempts;
     const CallReply* const answer = heard_by_user(event);
@@ -52,10 +55,15 @@ struct ItRecovers {
     ill.erase(event.node);
     well_since = event.time;
   }
+  bool is_whole() const {
+    return ill.empty() && calm.up() == calm.members() && calm.all_connected() &&
+           calm.links_are_whole();
+  }
+  Duration waits_for() const {
+    return is_whole() && due != Time{} ? std::max(due, judged_from()) - struck_at : 0ns;
+  }
   Reason finish(const check::Ending& ending) const {
-    const bool is_whole = ill.empty() && calm.up() == calm.members() && calm.all_connected() &&
-                          calm.links_are_whole();
-    if (!is_whole || ending.time < due || asked < 50 || 10 * served >= 9 * asked)
+    if (!is_whole() || ending.time < due || asked < 50 || 10 * served >= 9 * asked)
       return std::nullopt;
     return fmt::format(
         "the fault has been over since {}, and the outage is not: the last {} requests "

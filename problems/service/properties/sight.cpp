@@ -1,5 +1,7 @@
 #include "problems/service/properties/sight.hpp"
 
+#include <utility>
+
 namespace dsys::service {
 
 void Sight::open(const Event& event) {
@@ -10,6 +12,7 @@ void Sight::open(const Event& event) {
 void Sight::enter(const Event& event) {
   if (const auto* const list = delivered<Instances>(event)) {
     heard[list->revision] = with_part({}, {}, *list);
+    if (std::exchange(unwatched.is_polling, false) && list->revision == revision) ++unwatched.polls;
     if (asked == Question::lookup) take(list->revision, event.time);
   } else if (const auto* const news = delivered<Changes>(event)) {
     if (news->since != revision) return;
@@ -17,10 +20,14 @@ void Sight::enter(const Event& event) {
     if (asked == Question::watch) take(news->revision, event.time);
   } else if (const auto* const compacted = delivered<Compacted>(event)) {
     if (asked == Question::watch && compacted->revision == revision) owed = Question::lookup;
+    unwatched = {.is_compacted = true};
   }
   const auto* const watch = sent<Watch>(event);
   if (watch == nullptr && sent<Lookup>(event) == nullptr) return;
   if (watch != nullptr && heard.contains(watch->revision)) take(watch->revision, event.time);
+  if (watch != nullptr) unwatched = {};
+  unwatched.is_polling = watch == nullptr && revision != 0 && !unwatched.is_compacted &&
+                         event.time - asked_at + slack >= config.watch_interval;
   asked = watch != nullptr ? Question::watch : Question::lookup;
   asked_at = event.time;
   if (owed == asked) owed = Question::none;

@@ -26,6 +26,14 @@ struct Sight {
   Time asked_at{};
   Question owed{};  // at once
 
+  // What has happened since its last watch.
+  struct Unwatched {
+    bool is_compacted = false;  // any revision: it may ask for lists from then on
+    bool is_polling = false;    // it has asked for a list because the interval was over
+    std::uint32_t polls = 0;    // that have brought the list which it had
+  };
+  Unwatched unwatched;
+
   void open(const Event& event);
   void enter(const Event& event);
 
