@@ -48,11 +48,17 @@ class RegistryVenue final : public live::Venue {
 
 std::vector<live::SetAside> not_played_on_etcd() {
   live::SetAside of_registries{.why = "it tests the registry that etcd replaces"};
+  live::SetAside of_moments{.why = "it is made for exact moments, which only the simulator has"};
   for (const Scenario& one : problem().scenarios) {
     const bool judges_registry = std::ranges::count(one.properties, "SV-S1") > 0;
-    if (judges_registry) of_registries.names.push_back(one.name);
+    if (judges_registry) {
+      of_registries.names.push_back(one.name);
+    } else if (one.id.starts_with("SV-SC12.")) {
+      of_moments.names.push_back(one.name);
+    }
   }
   return {of_registries,
+          of_moments,
           {{"day"}, "etcd does not come back empty"},
           {{"thinning"}, "it needs leases of 400 ms, and etcd's last 2 s at least"},
           {{"same-list", "reloads"}, "changes of other services do not end a watch of etcd"},
