@@ -85,13 +85,25 @@ void ThreePhaseCoordinator::handle(BankContext& context, NodeId from,
   ongoing.erase(transaction);
 }
 
-// After a crash: the others have decided without it.
+// After a crash: the others decide without it, unless all of them were down. Then none has aborted
+// (4) or will (3), and all have voted yes.
 void ThreePhaseCoordinator::handle(BankContext& context, NodeId from, const StateReply& message) {
-  const bool is_told = message.state == State::committed || message.state == State::aborted;
-  if (!is_told || !heard(from, message.transaction, Round::asking)) return;
-  if (message.state == State::committed) return commit(context, message.transaction);
-  context.write(Outcome{message.transaction, Verdict::abort});
-  abort(context, message.transaction);
+  const TransactionId transaction = message.transaction;
+  const bool will_decide =
+      message.state == State::uncertain || message.state == State::pre_committed;
+  if (will_decide || !heard(from, transaction, Round::asking)) return;
+  if (message.state == State::aborted) {
+    context.write(Outcome{transaction, Verdict::abort});
+    return abort(context, transaction);
+  }
+  const bool were_all_down = known(ongoing, transaction).missing.empty();
+  if (message.state == State::committed || were_all_down) commit(context, transaction);
+}
+
+// Without a record nobody was told to pre-commit (1), or all have acknowledged the commit.
+void ThreePhaseCoordinator::handle(BankContext& context, NodeId from, const Inquiry& message) {
+  if (ongoing.contains(message.transaction)) return;
+  context.send(from, Decision{message.transaction, Verdict::abort});
 }
 
 bool ThreePhaseCoordinator::heard(NodeId from, TransactionId transaction, Round round) {

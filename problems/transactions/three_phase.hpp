@@ -5,13 +5,14 @@
 // It takes silence for a crash. On a network that falls apart both sides do, and may decide
 // differently: that is why nobody uses it.
 //
-// After Skeen (1981), and Bernstein, Hadzilacos and Goodman (1987, 7.5). When all have crashed it
-// waits for an answer that nobody has.
+// After Skeen (1981), and Bernstein, Hadzilacos and Goodman (1987, 7.5). When all participants have
+// crashed they wait until the coordinator has heard from each.
 //
 // Invariants:
 //   1. "Pre-commit" leaves once the coordinator's disk has that all have voted yes.
 //   2. Nobody commits while one that lives is uncertain.
-//   3. Who was down decides nothing: it asks.
+//   3. A participant that was down decides nothing: it asks.
+//   4. What a participant decides is on its disk before another hears of it.
 #pragma once
 
 #include "common/core/give.hpp"
@@ -42,7 +43,7 @@ struct ThreePhaseCoordinator {
   Desk desk;
 
   using Messages = Handled<BeginRequest, TransferRequest, VoteReply, PreCommitReply,
-                           Acknowledgement, StateReply>;
+                           Acknowledgement, StateReply, Inquiry>;
   using Timers = Handled<VoteTimeout, DecisionInterval>;
   void on_start(BankContext& context, std::span<const BankProtocol::Record> disk);
 
@@ -54,6 +55,7 @@ struct ThreePhaseCoordinator {
   void handle(BankContext& context, NodeId from, const PreCommitReply& message);
   void handle(BankContext& context, NodeId from, const Acknowledgement& message);
   void handle(BankContext& context, NodeId from, const StateReply& message);
+  void handle(BankContext& context, NodeId from, const Inquiry& message);
 
   // Whether this round has waited for that answer.
   bool heard(NodeId from, TransactionId transaction, Round round);

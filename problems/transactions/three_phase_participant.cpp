@@ -102,6 +102,7 @@ void ThreePhaseParticipant::ask(BankContext& context, TransactionId transaction)
   Promise& one = known(promises, transaction);
   one.is_asking = true;
   one.told.clear();
+  if (one.state == State::was_down) context.send(config.coordinator, Inquiry{transaction});
   for (const NodeId peer : one.participants) {
     if (peer != context.self()) context.send(peer, StateRequest{transaction});
   }
@@ -151,6 +152,7 @@ void ThreePhaseParticipant::decide(BankContext& context, TransactionId transacti
                               : "none of them knows that everybody has voted yes");
   const std::vector<NodeId> participants = one.participants;
   finish(context, transaction, verdict);
+  context.sync();  // 4
   for (const NodeId peer : participants) {
     if (peer != context.self()) context.send(peer, Decision{transaction, verdict});
   }
