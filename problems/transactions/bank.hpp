@@ -54,6 +54,7 @@ struct Desk {
   bool is_new(BankContext& context, NodeId client, const TransferRequest& message);
 
   void answer(BankContext& context, NodeId client, const TransferReply& reply);
+  void remember(NodeId client, const TransferReply& reply);
   TransactionId new_transaction(BankContext& context);
 };
 DSYS_DESCRIBE(Desk, series, next_transaction, begun, answered)

@@ -21,7 +21,7 @@ void Orchestrator::on_start(BankContext& context, std::span<const BankProtocol::
       known(sagas, decided->transaction).decide(decided->verdict);
     } else if (const auto* const over = record.as<Forgotten>()) {
       const Saga saga = forgotten(sagas, over->transaction);
-      desk.answered[saga.client] = {over->transaction, *saga.verdict, saga.balances};
+      desk.remember(saga.client, {over->transaction, *saga.verdict, saga.balances});
     }
   }
   if (disk.empty()) return;
@@ -75,6 +75,7 @@ void Orchestrator::handle(BankContext& context, NodeId /*from*/, const StepReply
   context.write(taken);
   saga.take(taken);
   if (is_refused) decide(context, message.transaction, Verdict::abort);
+  if (!saga.verdict && saga.can_fail()) context.sync();  // 4
   go_on(context, message.transaction);
 }
 

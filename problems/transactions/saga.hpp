@@ -8,6 +8,8 @@
 //   1. A saga is on the disk before its first step is asked for.
 //   2. It goes one way only: which one is on the disk before anything follows from that.
 //   3. On the way back steps are undone in reverse order, also the one of which nothing was heard.
+//   4. While it can turn back, the disk has all steps before the one that is asked for: or else the
+//      way back would begin too early after a power loss.
 #pragma once
 
 #include "common/core/give.hpp"

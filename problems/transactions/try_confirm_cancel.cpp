@@ -28,12 +28,17 @@ void Reserver::on_start(BankContext& context, std::span<const BankProtocol::Reco
       known(reservations, taken->transaction).take(*taken);
     } else if (const auto* const over = record.as<Forgotten>()) {
       const Reservation last = forgotten(reservations, over->transaction);
-      desk.answered[last.client] = {over->transaction, Verdict::commit, last.balances};
+      desk.remember(last.client, {over->transaction, Verdict::commit, last.balances});
     }
   }
   if (disk.empty()) return;
   context.sync();  // after a crash records come back that no sync has covered
-  for (const auto& [transaction, one] : reservations) {
+  const auto unfinished = reservations;
+  for (const auto& [transaction, one] : unfinished) {
+    if (one.missing.empty()) {  // the crash came behind the last answer
+      end(context, transaction);
+      continue;
+    }
     context.note("finds transaction {} confirmed on its disk, and tells it again", transaction);
     ask(context, transaction, Action::confirm);
   }
@@ -83,7 +88,10 @@ void Reserver::handle(BankContext& context, NodeId from, const StepReply& messag
   const StepTaken taken{transaction, message.step, message.action, message.result, message.balance};
   context.write(taken);
   one.take(taken);
-  if (!one.missing.empty()) return;
+  if (one.missing.empty()) end(context, transaction);
+}
+
+void Reserver::end(BankContext& context, TransactionId transaction) {
   context.write(Forgotten{transaction});
   context.cancel_timer(DecisionInterval{transaction});
   const Reservation last = forgotten(reservations, transaction);

@@ -53,6 +53,7 @@ struct Reserver {
 
   void confirm(BankContext& context, TransactionId transaction);
   void cancel(BankContext& context, TransactionId transaction);
+  void end(BankContext& context, TransactionId transaction);
   // The action, for each step that has not answered.
   void ask(BankContext& context, TransactionId transaction, Action action);
 };

@@ -1,6 +1,8 @@
 // The coordinator and a participant, one act at a time.
 #include "problems/transactions/node.hpp"
 
+#include "problems/transactions/saga.hpp"
+#include "problems/transactions/three_phase.hpp"
 #include "tests/problem/bench.hpp"
 
 #include <doctest/doctest.h>
@@ -155,6 +157,36 @@ TEST_CASE("who has not voted may abort for another in doubt, and must remember i
   CHECK(bench.sent<StandingReply>(n3) == StandingReply{2, Standing::aborted});
   CHECK(bench.place_of<Write>() < bench.place_of<Sync>());
   CHECK(bench.place_of<Sync>() < bench.place_of<Send>());
+}
+
+TEST_CASE("a saga that can turn back has an answer on the disk before it asks for the next step") {
+  Bench<BankProtocol, Orchestrator> bench({.config = {.coordinator = n1}});
+  bench.start({SagaBegun{first, c1, {{n2, "a1", -1}, {n3, "a1", -1}}}});
+  bench.deliver(n2, StepReply{first, 0, Action::execute, Result::done, 99});
+  CHECK(bench.place_of<Write>() < bench.place_of<Sync>());
+  CHECK(bench.place_of<Sync>() < bench.place_of<Send>());
+}
+
+TEST_CASE("an old saga that ends once more does not replace the answer to the next one") {
+  Bench<BankProtocol, Orchestrator> bench({.config = {.coordinator = n1}});
+  bench.start({SagaBegun{first, c1, {{n2, "a1", 1}}}, SagaBegun{first + 1, c1, {{n3, "a1", 1}}}});
+  bench.deliver(n3, StepReply{first + 1, 0, Action::execute, Result::done, 101});
+  bench.deliver(n2, StepReply{first, 0, Action::execute, Result::done, 101});
+  bench.deliver(c1, TransferRequest{first + 1, {{n3, "a1", 1}}});
+  CHECK(bench.sent<TransferReply>() ==
+        TransferReply{first + 1, Verdict::commit, {{n3, "a1", 101}}});
+}
+
+TEST_CASE(
+    "three-phase commit ends when all were down: with a record it commits, without it aborts") {
+  Bench<BankProtocol, ThreePhaseCoordinator> bench({.config = {.coordinator = n1}});
+  bench.start({Committing{first, c1, {n2, n3}, {}}});
+  bench.deliver(n2, StateReply{first, State::was_down});
+  CHECK(bench.effects.empty());
+  bench.deliver(n3, StateReply{first, State::was_down});
+  CHECK(bench.sent<Decision>(n2) == Decision{first, Verdict::commit});
+  bench.deliver(n2, Inquiry{first + 1});
+  CHECK(bench.sent<Decision>(n2) == Decision{first + 1, Verdict::abort});
 }
 
 }  // namespace dsys::transactions

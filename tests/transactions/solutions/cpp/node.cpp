@@ -115,6 +115,7 @@ struct Server {
   void expire(Context& /*context*/, const StepTimeout& /*timer*/) {}  // never set: it gives nothing up
   void begin_saga(Context& context, const Name& client, TransferRequest message);
   void ask_for_step(Context& context, TransactionId transaction);
+  void end_saga(Context& context, TransactionId transaction);
   static void take(Saga& saga, const StepTaken& taken);
   static TransferReply reply_of(TransactionId transaction, const Saga& saga);
 
@@ -137,7 +138,13 @@ void Server::on_start(Context& context, const std::vector<Record>& disk) {
   if (!disk.empty()) context.sync();  // a crash may have left what no sync has covered
   for (const auto& [transaction, one] : ongoing) tell_commit(context, transaction);
   for (const auto& [transaction, one] : promises) ask(context, transaction);
-  for (const auto& [transaction, one] : sagas) ask_for_step(context, transaction);
+  for (const auto& [transaction, one] : std::map(sagas)) {
+    if (one.next == one.steps.size()) {  // the crash came behind the last step
+      end_saga(context, transaction);
+    } else {
+      ask_for_step(context, transaction);
+    }
+  }
 }
 
 void Server::on_timer(Context& context, const Timer& timer) {
@@ -391,12 +398,17 @@ void Server::handle(Context& context, const Name& /*from*/, const StepReply& mes
   take(saga, taken);
   if (turns) context.emit(Decided{message.transaction, Verdict::abort});
   if (!is_over) return ask_for_step(context, message.transaction);
-  if (!saga.is_going_back) context.emit(Decided{message.transaction, Verdict::commit});
-  context.write(Forgotten{message.transaction});
+  end_saga(context, message.transaction);
+}
+
+void Server::end_saga(Context& context, TransactionId transaction) {
+  const Saga& saga = sagas[transaction];
+  if (!saga.is_going_back) context.emit(Decided{transaction, Verdict::commit});
+  context.write(Forgotten{transaction});
   context.sync();
-  context.cancel_timer(StepInterval{message.transaction});
-  answer(context, saga.client, reply_of(message.transaction, saga));
-  sagas.erase(found);
+  context.cancel_timer(StepInterval{transaction});
+  answer(context, saga.client, reply_of(transaction, saga));
+  sagas.erase(transaction);
 }
 
 void Server::take(Saga& saga, const StepTaken& taken) {

@@ -98,7 +98,7 @@ class Server(Node):
             self.sagas[record.transaction].take(record)
         elif isinstance(record, Forgotten) and record.transaction in self.sagas:
             saga = self.sagas.pop(record.transaction)
-            self.answered[saga.client] = self.reply_of(record.transaction, saga)
+            self.remember(saga.client, self.reply_of(record.transaction, saga))
         elif isinstance(record, Forgotten):
             del self.ongoing[record.transaction]
         elif isinstance(record, Outcome) and record.transaction in self.sagas:
@@ -155,8 +155,13 @@ class Server(Node):
 
     def answer(self, client, transaction, verdict, balances=()):
         reply = TransferReply(transaction=transaction, verdict=verdict, balances=list(balances))
-        self.answered[client] = reply
+        self.remember(client, reply)
         self.send(client, reply)
+
+    def remember(self, client, reply):
+        """A saga whose end a power loss has taken ends once more, perhaps behind the next one."""
+        if reply.transaction >= self.answered.get(client, reply).transaction:
+            self.answered[client] = reply
 
     # --- The coordinator: participants answer ---
 
@@ -374,6 +379,8 @@ class Server(Node):
         saga.take(message)
         if is_refused:
             self.turn(message.transaction, "abort")
+        elif saga.verdict is None:
+            self.sync()  # or else the way back would begin too early after a power loss
         self.go_on(message.transaction)
 
     def on_StepInterval(self, timer):
