@@ -31,7 +31,8 @@ struct PromisesKeepTheirLocks {
     const VoteReply* const vote = yes_sent(event);
     if (vote == nullptr) return std::nullopt;
     const Piece piece{vote->transaction, event.node};
-    const std::vector<Change> changes = promises.changes_of(piece);
+    if (promises.committed.contains(piece)) return std::nullopt;  // it says so again
+    const std::vector<Change>& changes = promises.changes_of(piece);
     for (const Piece& other : promises.open) {
       if (other.second != piece.second || other.first == piece.first) continue;
       if (!collide(changes, promises.changes_of(other))) continue;
@@ -47,28 +48,26 @@ struct PromisesKeepTheirLocks {
 // --- TX-S9 ---
 
 struct BalancesAddUp {
-  const Books& books;
+  const Promises& promises;
 
   Reason observe(const Event& event) {
     const VoteReply* const vote = yes_sent(event);
     if (vote == nullptr) return std::nullopt;
     const Piece piece{vote->transaction, event.node};
-    if (books.committed.contains(piece)) return std::nullopt;  // it says so again
-    if (books.lacks_money_for(piece)) {
+    if (promises.committed.contains(piece)) return std::nullopt;  // it says so again
+    std::map<std::string, Amount> told;
+    for (const Balance& one : vote->balances) {
+      if (one.participant == event.node) told[one.account] = one.amount;
+    }
+    if (lacks_money(promises, piece)) {
       return fmt::format("{} votes yes on transaction {}, and an account would fall below 0",
                          event.node, vote->transaction);
     }
-    std::map<std::string, Amount> told;
-    for (const Balance& one : vote->balances) told[one.account] = one.amount;
-    const std::vector<Change> changes = books.promises.changes_of(piece);
-    for (const Change& change : changes) {
-      const Amount right =
-          books.balance(event.node, change.account) + Books::change_of(changes, change.account);
-      const auto found = told.find(change.account);
+    for (const auto& [account, right] : balances_after(promises, piece)) {
+      const auto found = told.find(account);
       if (found != told.end() && found->second == right) continue;
       return fmt::format("{} says that {} has {} after transaction {}, and it has {}", event.node,
-                         change.account,
-                         found == told.end() ? "nothing" : fmt::to_string(found->second),
+                         account, found == told.end() ? "nothing" : fmt::to_string(found->second),
                          vote->transaction, right);
     }
     return std::nullopt;
@@ -115,7 +114,7 @@ struct PreparesAreWhatWasAsked {
 
 struct ClientsAreToldTheVerdict {
   const Endings& endings;
-  std::map<TransactionId, Verdict> decided;
+  const Decisions& decisions;
   std::map<TransactionId, Verdict> told;
   std::map<Piece, std::vector<Balance>> balances;  // as the votes told them
   std::map<TransactionId, std::map<std::pair<NodeId, std::string>, Balance>> stepwise;  // of a saga
@@ -124,7 +123,7 @@ struct ClientsAreToldTheVerdict {
   std::set<TransactionId> reserved;
   std::map<TransactionId, std::optional<NodeId>> asked;  // whom for it; none once that one crashed
   std::set<TransactionId> begun;
-  std::map<TransactionId, std::set<NodeId>> participants;
+  std::map<TransactionId, std::set<std::pair<NodeId, std::string>>> named;  // by the client
 
   Reason observe(const Event& event) {
     if (const auto* const one = output_of<Finished>(event)) return judge_ends(one->transaction);
@@ -141,9 +140,8 @@ struct ClientsAreToldTheVerdict {
       if (step != nullptr) begun.insert(step->transaction);
     }
     if (const VoteReply* const vote = yes_sent(event)) {
-      balances[{vote->transaction, event.node}] = vote->balances;
+      balances.try_emplace({vote->transaction, event.node}, vote->balances);
     }
-    if (const auto* const one = output_of<Decided>(event)) decided[one->transaction] = one->verdict;
     const auto* const answered = output_of<Answered>(event);
     if (answered != nullptr) {
       told[answered->transaction] = answered->verdict;
@@ -151,7 +149,7 @@ struct ClientsAreToldTheVerdict {
       if (auto reason = judge_ends(answered->transaction)) return reason;
       const std::optional<NodeId> coordinator = asked[answered->transaction];
       const bool must_have_told = coordinator && begun.contains(answered->transaction);
-      if (must_have_told && !decided.contains(answered->transaction)) {
+      if (must_have_told && !decisions.verdicts.contains(answered->transaction)) {
         return fmt::format(
             "{} is told that transaction {} is {}, and {} has not emitted that it has "
             "decided so",
@@ -168,7 +166,7 @@ struct ClientsAreToldTheVerdict {
     if (const auto* const transfer = message_of<TransferRequest>(event)) {
       asked.try_emplace(transfer->transaction, event.node);
       for (const Change& one : transfer->changes) {
-        participants[transfer->transaction].insert(one.participant);
+        named[transfer->transaction].emplace(one.participant, one.account);
       }
     }
     if (const auto* const request = message_of<StepRequest>(event)) {
@@ -185,10 +183,10 @@ struct ClientsAreToldTheVerdict {
   }
 
   Reason judge(TransactionId transaction) const {
-    const auto known = decided.find(transaction);
+    const auto known = decisions.verdicts.find(transaction);
     const auto heard = told.find(transaction);
     // A crash may come between a decision and the word of it.
-    const bool are_known = known != decided.end() && heard != told.end();
+    const bool are_known = known != decisions.verdicts.end() && heard != told.end();
     if (!are_known || known->second == heard->second) return std::nullopt;
     return fmt::format("a client is told that transaction {} is {}, and it is {}", transaction,
                        done(heard->second), done(known->second));
@@ -198,10 +196,10 @@ struct ClientsAreToldTheVerdict {
   // among themselves, TX-S1 says so.
   Reason judge_ends(TransactionId transaction) const {
     const auto heard = told.find(transaction);
-    const auto all = participants.find(transaction);
-    if (heard == told.end() || all == participants.end()) return std::nullopt;
+    const auto all = named.find(transaction);
+    if (heard == told.end() || all == named.end()) return std::nullopt;
     const Verdict other = heard->second == Verdict::commit ? Verdict::abort : Verdict::commit;
-    for (const NodeId participant : all->second) {
+    for (const auto& [participant, account] : all->second) {
       const auto end = endings.verdicts.find({transaction, participant});
       if (end == endings.verdicts.end() || end->second != other) return std::nullopt;
     }
@@ -219,6 +217,14 @@ struct ClientsAreToldTheVerdict {
     if (steps != stepwise.end()) {
       for (const auto& [account, balance] : steps->second) right.push_back(balance);
     }
+    const bool is_early = decisions.stepwise.contains(answered.transaction) &&
+                          right.size() < value_at(named, answered.transaction).size();
+    if (is_early) {
+      return fmt::format(
+          "{} is told that transaction {} is committed before each step has told "
+          "its balance",
+          client, answered.transaction);
+    }
     for (const auto& [piece, some] : balances) {
       if (piece.first == answered.transaction) right.insert(right.end(), some.begin(), some.end());
     }
@@ -234,11 +240,23 @@ struct ClientsAreToldTheVerdict {
 
 struct NumbersAreNew {
   std::map<TransactionId, std::pair<NodeId, Call>> given;
+  std::map<NodeId, std::map<std::pair<NodeId, Call>, TransactionId>>
+      of_life;  // no record has calls
 
   Reason observe(const Event& event) {
+    if (is_crash(event)) of_life.erase(event.node);
     const auto* const begun = check::sent<BeginReply>(event);
     if (begun == nullptr) return std::nullopt;
+    if (begun->transaction == 0) {
+      return fmt::format("{} gives {} the number 0, which is none", event.node, event.peer);
+    }
     const std::pair asked{event.peer, begun->call};
+    const TransactionId first =
+        of_life[event.node].try_emplace(asked, begun->transaction).first->second;
+    if (first != begun->transaction) {
+      return fmt::format("{} gives {} the number {} for its call {}, which has got {} before",
+                         event.node, event.peer, begun->transaction, begun->call, first);
+    }
     const auto [known, is_new] = given.try_emplace(begun->transaction, asked);
     if (is_new || known->second == asked) return std::nullopt;
     return fmt::format("{} gives {} the number {}, which {} has had before", event.node, event.peer,
@@ -312,7 +330,7 @@ std::vector<Property> account_properties() {
           check::always<NumbersAreNew>(
               {"TX-S13", "New numbers",
                "No number is given to two transactions, not even by a coordinator that has "
-               "forgotten the first.",
+               "forgotten the first; and between two crashes one call has one number.",
                "the exercise"}),
           check::always<ReadsAddUp>(
               {"TX-S14", "Whole reads",

@@ -1,10 +1,8 @@
-// TX-S1 to TX-S4 and TX-S6: what is decided, by whom, and on what grounds.
+// TX-S1 to TX-S3 and TX-S6: what is decided, and by whom.
 #include "problems/transactions/properties/judges.hpp"
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -36,10 +34,10 @@ struct AllEndAlike {
 
 struct NothingIsReversed {
   const Endings& endings;
-  std::map<TransactionId, Verdict> decided;  // by the coordinator
-  std::set<Piece> told;                      // to commit ...
-  std::set<Piece> acknowledged;              // ... and has said that it has
-  std::set<Piece> aborted;                   // a crash forgets it, unless others rely on it
+  const Decisions& decisions;
+  std::set<Piece> told;          // to commit ...
+  std::set<Piece> acknowledged;  // ... and has said that it has
+  std::set<Piece> aborted;       // a crash forgets it, unless others rely on it
 
   Reason observe_before(const Event& event) {
     if (is_crash(event)) {
@@ -61,8 +59,8 @@ struct NothingIsReversed {
 
   Reason judge_end(const Event& event) {
     if (const auto* const one = output_of<Decided>(event)) {
-      const auto [known, is_new] = decided.try_emplace(one->transaction, one->verdict);
-      if (is_new || known->second == one->verdict) return std::nullopt;
+      const auto known = decisions.verdicts.find(one->transaction);
+      if (known == decisions.verdicts.end() || known->second == one->verdict) return std::nullopt;
       return fmt::format("{} had decided that transaction {} is {}, and now decides otherwise",
                          event.node, one->transaction, done(known->second));
     }
@@ -141,96 +139,6 @@ struct EverybodyHasAVeto {
   }
 };
 
-// --- TX-S4 ---
-
-struct NobodyAbortsForNothing {
-  struct Asking {
-    Time since{};
-    bool has_no = false;
-    std::set<NodeId> missing{};
-  };
-  const Books& books;
-  const check::Calm& calm;
-  std::set<Piece> waits;  // asked, and neither voted nor finished
-  // Promises that are kept, of which a crash may have taken the end: the accounts are locked again.
-  std::set<Piece> kept;
-  std::set<Piece> opened_again;
-  std::set<Piece> inquired;
-  std::map<TransactionId, Asking> asking;
-  bool are_clocks_right = true;
-
-  Reason observe_before(const Event& event) {
-    const bool is_clock = event.kind == EventKind::fault && event.text.starts_with("the clock of");
-    are_clocks_right = are_clocks_right && !is_clock;
-    if (event.kind == EventKind::deliver) hear(event);
-    Reason reason = judge(event);
-    if (is_crash(event)) {
-      std::copy_if(kept.begin(), kept.end(), std::inserter(opened_again, opened_again.end()),
-                   [&](const Piece& piece) { return piece.second == event.node; });
-    }
-    if (const auto* const finished = output_of<Finished>(event)) {
-      const Piece piece{finished->transaction, event.node};
-      waits.erase(piece);
-      opened_again.erase(piece);
-      if (books.promises.open.contains(piece)) kept.insert(piece);
-    }
-    return reason;
-  }
-
-  void hear(const Event& event) {
-    if (const auto* const prepare = message_of<Prepare>(event)) {
-      waits.insert({prepare->transaction, event.node});
-    } else if (const auto* const inquiry = message_of<Inquiry>(event)) {
-      inquired.insert({inquiry->transaction, event.node});
-    } else if (const auto* const request = message_of<TransferRequest>(event)) {
-      const auto [one, is_new] =
-          asking.try_emplace(request->transaction, Asking{.since = event.time});
-      if (!is_new) return;
-      for (const Change& change : request->changes) one->second.missing.insert(change.participant);
-    } else if (const auto* const step = message_of<StepReply>(event)) {
-      Asking& one = asking[step->transaction];
-      one.has_no = one.has_no || step->result == Result::refused;
-    } else if (const auto* const vote = message_of<VoteReply>(event)) {
-      Asking& one = asking[vote->transaction];
-      one.has_no = one.has_no || vote->vote == Vote::no;
-      one.missing.erase(event.peer);
-    }
-  }
-
-  Reason judge(const Event& event) {
-    const auto* const vote = check::sent<VoteReply>(event);
-    if (vote != nullptr) {
-      const Piece piece{vote->transaction, event.node};
-      waits.erase(piece);
-      return vote->vote == Vote::no ? judge_no(piece) : std::nullopt;
-    }
-    const auto* const decided = output_of<Decided>(event);
-    if (decided == nullptr || decided->verdict == Verdict::commit) return std::nullopt;
-    const Asking& one = asking[decided->transaction];
-    const int percent = are_clocks_right ? 90 : 40;  // of the time that it has
-    const bool is_late = event.time - one.since >= BankConfig{}.vote_timeout * percent / 100;
-    const bool is_calm = calm.since() < one.since;
-    if (one.has_no || !is_calm || (is_late && !one.missing.empty())) return std::nullopt;
-    return fmt::format("{} aborts transaction {}: nobody has voted no, and there was still time",
-                       event.node, decided->transaction);
-  }
-
-  Reason judge_no(const Piece& piece) const {
-    const std::vector<Change> changes = books.promises.changes_of(piece);
-    const auto is_in_the_way = [&](const Piece& other) {
-      return other.second == piece.second && other.first != piece.first &&
-             share_account(changes, books.promises.changes_of(other));
-    };
-    const auto any_is = [&](const std::set<Piece>& pieces) {
-      return std::any_of(pieces.begin(), pieces.end(), is_in_the_way);
-    };
-    const bool is_locked = any_is(books.promises.open) || any_is(waits) || any_is(opened_again);
-    if (is_locked || inquired.contains(piece) || books.lacks_money_for(piece)) return std::nullopt;
-    return fmt::format("{} votes no on transaction {}, though it has the money and no lock is held",
-                       piece.second, piece.first);
-  }
-};
-
 // --- TX-S6 ---
 
 struct NobodyDecidesAlone {
@@ -272,10 +180,6 @@ std::vector<Property> decision_properties() {
       check::always<EverybodyHasAVeto, Searched::yes>(
           {"TX-S3", "Validity", "A transaction is committed only if all have voted yes.",
            "Bernstein, Hadzilacos and Goodman 1987, 7.3 (AC3)"}),
-      check::always<NobodyAbortsForNothing>(
-          {"TX-S4", "No veto without a reason",
-           "Who can commit votes yes; if all do so in time, the transaction is committed.",
-           "Bernstein, Hadzilacos and Goodman 1987, 7.3 (AC4)"}),
       check::always<NobodyDecidesAlone, Searched::yes>(
           {"TX-S6", "In doubt",
            "Who has voted yes ends the transaction only as another tells it: the coordinator, or a "

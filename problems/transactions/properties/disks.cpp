@@ -1,9 +1,10 @@
-// TX-S5, TX-S7 and TX-S10: what must be on a disk before a message leaves.
+// TX-S5, TX-S7, TX-S10 and TX-S15: what must be on a disk before a message leaves, and what not.
 #include "problems/transactions/properties/judges.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <set>
@@ -27,7 +28,8 @@ struct PromisesAreOnTheDisk {
       return fmt::format("{} votes yes on transaction {} before its disk has the promise",
                          event.node, vote->transaction);
     }
-    if (found->second == promises.changes_of({vote->transaction, event.node})) return std::nullopt;
+    const std::vector<Change>& asked = promises.changes_of({vote->transaction, event.node});
+    if (sums_of(found->second) == sums_of(asked)) return std::nullopt;
     return fmt::format("{} votes yes on transaction {}, and its disk does not say what to do then",
                        event.node, vote->transaction);
   }
@@ -87,6 +89,22 @@ struct EndsAreOnTheDisk {
   }
 };
 
+// --- TX-S15 ---
+
+struct NothingBeginsTwice {
+  static constexpr std::array heeds{EventKind::write};
+  const Disks& disks;
+
+  Reason observe(const Event& event) {
+    const auto* const promise = record_of<Prepared>(event);
+    if (promise == nullptr || !disks.has_outcome({promise->transaction, event.node})) {
+      return std::nullopt;
+    }
+    return fmt::format("{} prepares transaction {}, though its own disk says that it has ended",
+                       event.node, promise->transaction);
+  }
+};
+
 }  // namespace
 
 std::vector<Property> disk_properties() {
@@ -105,7 +123,12 @@ std::vector<Property> disk_properties() {
           {"TX-S10", "Durable end",
            "A participant acknowledges a commit, and tells another that it has aborted by itself, "
            "only when its disk has it: both rely on it.",
-           "Mohan, Lindsay and Obermarck 1986"})};
+           "Mohan, Lindsay and Obermarck 1986"}),
+      check::always<NothingBeginsTwice>(
+          {"TX-S15", "No second beginning",
+           "A Prepare begins nothing when the disk has the end of its transaction, also after a "
+           "restart.",
+           "the exercise"})};
 }
 
 }  // namespace dsys::transactions

@@ -5,6 +5,7 @@
 #include "problems/transactions/parts.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <set>
@@ -21,12 +22,19 @@ using check::Reason;
 using check::value_at;
 
 std::vector<Property> decision_properties();
+std::vector<Property> reason_properties();
+std::vector<Property> duty_properties();
 std::vector<Property> disk_properties();
 std::vector<Property> account_properties();
 std::vector<Property> liveness_properties();
 std::vector<Property> saga_properties();
 
 using Piece = std::pair<TransactionId, NodeId>;  // what a transaction is at one participant
+
+// For what is due at once, or every 100 ms: a program may look at its work only so often.
+constexpr Duration sent_within = 250ms;
+// The same where the time for votes, which ends the matter anyway, is running.
+constexpr Duration reacted_within = 150ms;
 
 inline std::string_view done(Verdict verdict) {
   return verdict == Verdict::commit ? "committed" : "aborted";
@@ -55,7 +63,7 @@ inline std::optional<std::pair<TransactionId, Verdict>> verdict_in(const Event& 
 struct Endings {
   std::map<Piece, Verdict> verdicts;
   std::set<Piece> told;       // it has heard the verdict from another ...
-  std::set<Piece> relied_on;  // ... or has told it to one
+  std::set<Piece> relied_on;  // ... or has told it to one before that
 
   void observe(const Event& event) {
     if (is_crash(event)) {
@@ -67,7 +75,7 @@ struct Endings {
     if (const auto verdict = verdict_in(event)) {
       const Piece piece{verdict->first, event.node};
       if (event.kind == EventKind::deliver) told.insert(piece);
-      if (event.kind == EventKind::send) relied_on.insert(piece);
+      if (event.kind == EventKind::send && !told.contains(piece)) relied_on.insert(piece);
     }
     if (const auto* const finished = output_of<Finished>(event)) {
       verdicts[{finished->transaction, event.node}] = finished->verdict;
@@ -75,28 +83,74 @@ struct Endings {
   }
 };
 
-// What each participant was asked to do, and has promised to.
+// What the coordinator has decided, by what it emits. The way of a saga counts once a message has
+// left behind it: a crash before that may take it back.
+struct Decisions {
+  std::map<TransactionId, Verdict> verdicts;
+  std::set<TransactionId> stepwise;
+  std::set<Piece> unspoken;
+
+  void observe(const Event& event) {
+    if (const auto* const begun = record_of<SagaBegun>(event)) stepwise.insert(begun->transaction);
+    if (const auto* const step = check::sent<StepRequest>(event))
+      stepwise.insert(step->transaction);
+    if (const auto* const one = output_of<Decided>(event)) {
+      const bool is_new = verdicts.insert_or_assign(one->transaction, one->verdict).second;
+      if (is_new && stepwise.contains(one->transaction)) {
+        unspoken.insert({one->transaction, event.node});
+      }
+    }
+    if (event.kind != EventKind::send && !is_crash(event)) return;
+    for (const Piece& piece : unspoken) {
+      if (piece.second == event.node && is_crash(event)) verdicts.erase(piece.first);
+    }
+    std::erase_if(unspoken, [&](const Piece& piece) { return piece.second == event.node; });
+  }
+};
+
+// What each participant was asked to do, and has promised to. A promise ends with Finished; or, if
+// a crash comes before that, with the Outcome that the disk has kept.
 struct Promises {
   std::map<Piece, std::vector<Change>> asked;
   std::set<Piece> open;  // it has voted yes, and has not finished
+  std::set<Piece> committed;
+  std::map<Piece, Verdict> written;  // of open ones ...
+  std::set<Piece> synced;            // ... and which of these a power loss leaves
 
   void observe(const Event& event) {
-    const auto* const prepare = message_of<Prepare>(event);
-    if (prepare != nullptr && event.kind == EventKind::deliver) {
+    if (const auto* const prepare = check::delivered<Prepare>(event)) {
       asked.try_emplace({prepare->transaction, event.node}, prepare->changes);
-    }
-    const auto* const vote = message_of<VoteReply>(event);
-    if (vote != nullptr && event.kind == EventKind::send && vote->vote == Vote::yes) {
-      open.insert({vote->transaction, event.node});
-    }
-    if (const auto* const finished = output_of<Finished>(event)) {
-      open.erase({finished->transaction, event.node});
+    } else if (const auto* const vote = check::sent<VoteReply>(event)) {
+      const Piece piece{vote->transaction, event.node};
+      if (vote->vote == Vote::yes && !committed.contains(piece)) open.insert(piece);
+    } else if (const auto* const finished = output_of<Finished>(event)) {
+      end({finished->transaction, event.node}, finished->verdict);
+    } else if (const auto* const outcome = record_of<Outcome>(event)) {
+      const Piece piece{outcome->transaction, event.node};
+      if (open.contains(piece)) written[piece] = outcome->verdict;
+    } else if (event.kind == EventKind::sync || is_crash(event)) {
+      see_disk(event);
     }
   }
-  std::vector<Change> changes_of(const Piece& piece) const {
-    const auto found = asked.find(piece);
-    return found == asked.end() ? std::vector<Change>{} : found->second;
+  void see_disk(const Event& event) {
+    for (const auto& [piece, verdict] : std::map(written)) {
+      if (piece.second != event.node) continue;
+      if (event.kind == EventKind::sync) {
+        synced.insert(piece);
+      } else if (event.kind == EventKind::crash || synced.contains(piece)) {
+        end(piece, verdict);
+      } else {
+        written.erase(piece);
+      }
+    }
   }
+  void end(const Piece& piece, Verdict verdict) {
+    if (verdict == Verdict::commit) committed.insert(piece);
+    open.erase(piece);
+    written.erase(piece);
+    synced.erase(piece);
+  }
+  const std::vector<Change>& changes_of(const Piece& piece) const { return value_at(asked, piece); }
 };
 
 // What a sync has covered, of all that nodes have written.
@@ -111,6 +165,15 @@ struct Disks {
     bool has_end(TransactionId transaction, Verdict verdict) const {
       const auto found = ended.find(transaction);
       return found != ended.end() && found->second == verdict;
+    }
+
+    // Whether a restart would find an end, unless the power fails first.
+    bool has_outcome(TransactionId transaction) const {
+      return ended.contains(transaction) ||
+             std::any_of(pending.begin(), pending.end(), [&](const BankProtocol::Record& record) {
+               const auto* const outcome = record.as<Outcome>();
+               return outcome != nullptr && outcome->transaction == transaction;
+             });
     }
 
     void sync() {
@@ -136,6 +199,38 @@ struct Disks {
     if (event.kind == EventKind::sync) disk.sync();
     if (event.kind == EventKind::power_loss) disk.pending.clear();
   }
+  bool has_outcome(const Piece& piece) const {
+    return value_at(all, piece.second).has_outcome(piece.first);
+  }
+};
+
+// Since when each node can act, whatever the network does: it is up, and has not paused.
+struct Uptime {
+  static constexpr std::array heeds{EventKind::start, EventKind::restart, EventKind::crash,
+                                    EventKind::power_loss, EventKind::fault};
+  std::set<NodeId> nodes;
+  std::map<NodeId, Time> since;
+  bool are_clocks_right = true;
+
+  void observe(const Event& event) {
+    if (check::is_boot(event)) {
+      nodes.insert(event.node);
+      since[event.node] = event.time;
+    }
+    if (is_crash(event)) since.erase(event.node);
+    if (event.kind != EventKind::fault) return;
+    are_clocks_right = are_clocks_right && !event.text.starts_with("the clock of");
+    for (const NodeId node : nodes) {
+      if (event.text.starts_with(to_string(node) + " pauses")) since.erase(node);
+      if (event.text.starts_with(to_string(node) + " resumes")) since[node] = event.time;
+    }
+  }
+  // How long it has had for what it has owed from that time on.
+  Duration time_had(NodeId node, Time from, Time now) const {
+    const auto found = since.find(node);
+    if (found == since.end() || !are_clocks_right) return {};
+    return now - std::max(from, found->second);
+  }
 };
 
 // Whether both need the same account: who locks it for readers, too, has one wait for the other.
@@ -154,37 +249,31 @@ inline bool collide(const std::vector<Change>& left, const std::vector<Change>& 
   });
 }
 
-// What each account has after all that its participant has committed.
-struct Books {
-  const Promises& promises;
-  std::set<Piece> committed;
+// By how much each account changes.
+inline std::map<std::string, Amount> sums_of(const std::vector<Change>& changes) {
+  std::map<std::string, Amount> sums;
+  for (const Change& change : changes) sums[change.account] += change.amount;
+  return sums;
+}
 
-  void observe(const Event& event) {
-    const auto* const finished = output_of<Finished>(event);
-    const bool is_commit = finished != nullptr && finished->verdict == Verdict::commit;
-    if (is_commit) committed.insert({finished->transaction, event.node});
-  }
-  Amount balance(NodeId participant, const std::string& account) const {
-    Amount amount = BankConfig{}.opening_balance;
-    for (const Piece& piece : committed) {
-      if (piece.second != participant) continue;
-      amount += change_of(promises.changes_of(piece), account);
+// The accounts that a piece needs, with its changes and all that its participant has committed.
+inline std::map<std::string, Amount> balances_after(const Promises& promises, const Piece& piece) {
+  std::map<std::string, Amount> balances = sums_of(promises.changes_of(piece));
+  for (auto& [account, amount] : balances) amount += BankConfig{}.opening_balance;
+  for (const Piece& other : promises.committed) {
+    if (other.second != piece.second) continue;
+    for (const Change& change : promises.changes_of(other)) {
+      const auto found = balances.find(change.account);
+      if (found != balances.end()) found->second += change.amount;
     }
-    return amount;
   }
-  static Amount change_of(const std::vector<Change>& changes, const std::string& account) {
-    Amount sum = 0;
-    for (const Change& change : changes) sum += change.account == account ? change.amount : 0;
-    return sum;
-  }
-  // Whether an account would fall below 0.
-  bool lacks_money_for(const Piece& piece) const {
-    const std::vector<Change> changes = promises.changes_of(piece);
-    return std::any_of(changes.begin(), changes.end(), [&](const Change& one) {
-      const Amount change = change_of(changes, one.account);
-      return change < 0 && balance(piece.second, one.account) + change < 0;
-    });
-  }
-};
+  return balances;
+}
+
+inline bool lacks_money(const Promises& promises, const Piece& piece) {
+  const std::map<std::string, Amount> balances = balances_after(promises, piece);
+  return std::any_of(balances.begin(), balances.end(),
+                     [](const auto& one) { return one.second < 0; });
+}
 
 }  // namespace dsys::transactions

@@ -25,9 +25,7 @@ struct Doubts {
 
   void observe(const Event& event) {
     for (const Piece& piece : promises.open) since.try_emplace(piece, event.time);
-    if (const auto* const finished = output_of<Finished>(event)) {
-      since.erase({finished->transaction, event.node});
-    }
+    std::erase_if(since, [&](const auto& one) { return !promises.open.contains(one.first); });
   }
 };
 
@@ -47,6 +45,9 @@ struct EveryTransactionEnds {
     return reason;
   }
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Duration waits_for() const {
+    return requests.empty() && doubts.since.empty() ? Duration{} : answered_within;
+  }
 
   Reason judge(Time now) const {
     const bool all_up = calm.up().size() == calm.members().size();
@@ -116,17 +117,27 @@ struct WhatIsOverIsForgotten {
 struct WhoKnowsHelps {
   const check::Calm& calm;
   const Doubts& doubts;
+  const Disks& disks;
   std::map<Piece, Time> known;
 
-  Reason observe_before(const Event& event) {
-    Reason reason = judge(event.time);
-    if (is_crash(event)) {  // it may have forgotten an abort
-      std::erase_if(known, [&](const auto& one) { return one.first.second == event.node; });
+  Reason observe_before(const Event& event) const { return judge(event.time); }
+  void observe(const Event& event) {
+    if (is_crash(event)) {
+      std::erase_if(known, [&](const auto& one) {
+        return one.first.second == event.node && !disks.has_outcome(one.first);
+      });
     }
     if (const auto* const finished = output_of<Finished>(event)) {
-      known[{finished->transaction, event.node}] = event.time;
+      known.try_emplace({finished->transaction, event.node}, event.time);
     }
-    return reason;
+  }
+  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Duration waits_for() const {
+    for (const auto& [piece, since] : doubts.since) {
+      const auto other = known.lower_bound({piece.first, NodeId{}});
+      if (other != known.end() && other->first.first == piece.first) return helped_within;
+    }
+    return {};
   }
 
   Reason judge(Time now) const {
@@ -209,8 +220,9 @@ std::vector<Property> liveness_properties() {
 }
 
 std::vector<Property> properties() {
-  std::vector<Property> all = check::in_order(
-      {decision_properties(), disk_properties(), account_properties(), liveness_properties()});
+  std::vector<Property> all =
+      check::in_order({decision_properties(), reason_properties(), disk_properties(),
+                       account_properties(), liveness_properties(), duty_properties()});
   for (const Property& one : check::in_order({saga_properties()})) all.push_back(one);
   return all;
 }

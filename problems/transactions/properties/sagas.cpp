@@ -1,5 +1,5 @@
-// SG-S1 to SG-S5: what a saga promises, judged by what services do. Try-confirm-cancel is judged by
-// the same: it reserves before it changes anything.
+// SG-S1 to SG-S6 and SG-L1: what a saga promises, judged by what services are asked and do.
+// Try-confirm-cancel is judged by some of them: it reserves before it changes anything.
 #include "problems/transactions/properties/judges.hpp"
 
 #include <fmt/format.h>
@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -19,6 +20,8 @@ namespace dsys::transactions {
 namespace {
 
 constexpr Duration ended_within = 4s;
+
+using StepAt = std::pair<NodeId, std::uint32_t>;  // a service, and the number of a step
 
 bool is_made(Action action) {
   return action == Action::execute || action == Action::confirm;
@@ -33,6 +36,9 @@ struct AllOrNothingInTheEnd {
     std::set<std::uint32_t> undone;
     std::optional<Verdict> told;
     Time since{};
+
+    bool is_whole() const { return made.empty() || made.size() == steps; }
+    bool is_as_told() const { return !told || (*told == Verdict::commit) == !made.empty(); }
   };
   const check::Calm& calm;
   std::map<TransactionId, Row> rows;
@@ -66,6 +72,12 @@ struct AllOrNothingInTheEnd {
     return reason;
   }
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Duration waits_for() const {
+    const bool is_owed = std::any_of(rows.begin(), rows.end(), [](const auto& one) {
+      return !one.second.is_whole() || !one.second.is_as_told();
+    });
+    return is_owed ? ended_within : Duration{};
+  }
 
   Reason judge(Time now) const {
     const bool all_up = calm.up().size() == calm.members().size();
@@ -73,13 +85,11 @@ struct AllOrNothingInTheEnd {
     for (const auto& [transaction, row] : rows) {
       const bool is_overdue = now - std::max(row.since, calm.since()) > ended_within;
       if (!is_overdue || row.since == Time{}) continue;
-      const bool is_whole = row.made.empty() || row.made.size() == row.steps;
-      if (!is_whole) {
+      if (!row.is_whole()) {
         return fmt::format("of transaction {} {} of {} steps are made, and that stays so",
                            transaction, row.made.size(), row.steps);
       }
-      const bool is_right = !row.told || (*row.told == Verdict::commit) == !row.made.empty();
-      if (is_right) continue;
+      if (row.is_as_told()) continue;
       return fmt::format(
           "the client was told that transaction {} is {}, and {} of its steps is made", transaction,
           done(*row.told), row.made.empty() ? "none" : "each");
@@ -131,8 +141,10 @@ struct EachChangeIsMadeOnce {
 struct StepsAreUndoneInReverse {
   std::map<TransactionId, std::vector<std::uint32_t>> made;  // in this order
   std::set<std::pair<TransactionId, std::uint32_t>> called_off;
+  std::map<TransactionId, std::map<StepAt, bool>> answered;  // of all that were asked for
 
   Reason observe(const Event& event) {
+    if (Reason reason = judge_request(event)) return reason;
     const auto* const reply = check::sent<StepReply>(event);
     if (reply != nullptr && reply->action == Action::compensate) {
       called_off.insert({reply->transaction, reply->step});
@@ -154,6 +166,23 @@ struct StepsAreUndoneInReverse {
     if (is_last) return std::nullopt;
     return fmt::format("step {} of transaction {} is undone, and a later one is still made",
                        changed->step + 1, changed->transaction);
+  }
+
+  Reason judge_request(const Event& event) {
+    const auto* const reply = check::delivered<StepReply>(event);
+    if (reply != nullptr && reply->action == Action::execute) {
+      answered[reply->transaction][{event.peer, reply->step}] = true;
+    }
+    const auto* const request = check::sent<StepRequest>(event);
+    if (request == nullptr || request->action != Action::execute) return std::nullopt;
+    std::map<StepAt, bool>& steps = answered[request->transaction];
+    const auto open =
+        std::find_if(steps.begin(), steps.end(), [](const auto& one) { return !one.second; });
+    const bool is_early = open != steps.end();
+    const bool is_new = steps.try_emplace({event.peer, request->step}, false).second;
+    if (!is_new || !is_early) return std::nullopt;
+    return fmt::format("{} asks {} for another step of transaction {} before {} has answered",
+                       event.node, event.peer, request->transaction, open->first.first);
   }
 };
 
@@ -186,6 +215,138 @@ struct NoAccountFallsBelowZero {
   }
 };
 
+// --- SG-S6 ---
+
+struct NothingPaidInIsTakenBack {
+  struct Row {
+    std::ptrdiff_t refusable = 0;  // so many changes are below 0 ...
+    std::set<StepAt> asked;        // ... these of them were asked for ...
+    std::set<StepAt> made;         // ... and the orchestrator has heard that these are made
+    bool has_paid_in = false;
+  };
+  std::map<TransactionId, Row> rows;
+
+  Reason observe(const Event& event) {
+    if (const auto* const transfer = check::delivered<TransferRequest>(event)) {
+      rows[transfer->transaction].refusable = std::ranges::count_if(
+          transfer->changes, [](const Change& one) { return one.amount < 0; });
+    } else if (const auto* const reply = check::delivered<StepReply>(event)) {
+      Row& row = rows[reply->transaction];
+      const StepAt step{event.peer, reply->step};
+      const bool is_done = reply->action == Action::execute && reply->result == Result::done;
+      if (is_done && row.asked.contains(step)) row.made.insert(step);
+    } else if (const auto* const request = check::sent<StepRequest>(event)) {
+      return judge(event, *request, rows[request->transaction]);
+    }
+    return std::nullopt;
+  }
+
+  static Reason judge(const Event& event, const StepRequest& request, Row& row) {
+    if (request.action == Action::compensate && row.has_paid_in) {
+      return fmt::format("{} turns back with transaction {}, though it has begun to pay in",
+                         event.node, request.transaction);
+    }
+    if (request.action != Action::execute) return std::nullopt;
+    if (request.change.amount < 0) row.asked.emplace(event.peer, request.step);
+    if (request.change.amount <= 0) return std::nullopt;
+    row.has_paid_in = true;
+    if (std::ssize(row.made) >= row.refusable) return std::nullopt;
+    return fmt::format(
+        "{} asks {} to add to {} while a step of transaction {} can still be refused", event.node,
+        event.peer, request.change.account, request.transaction);
+  }
+};
+
+// --- SG-L1 ---
+
+struct SagasKeepGoing {
+  using Key = std::tuple<TransactionId, std::uint32_t, Action>;
+  struct Asked {
+    Key key{};
+    NodeId service{};
+    Time since{};  // it was asked for the last time, or closed
+    bool is_repeated = false;
+    bool is_closed = false;  // answered or given up: the next step is due, or the client's answer
+  };
+  const Uptime& uptime;
+  NodeId orchestrator{};
+  std::map<TransactionId, Asked> latest;
+  std::set<Key> answered;
+  std::set<TransactionId> requested;
+  std::set<TransactionId> untold;  // to the client; after a crash it may wait until that asks again
+
+  Reason observe_before(const Event& event) {
+    if (Reason reason = judge(event.time)) return reason;
+    if (const auto* const transfer = check::delivered<TransferRequest>(event)) {
+      orchestrator = event.node;
+      if (requested.insert(transfer->transaction).second) untold.insert(transfer->transaction);
+    } else if (const auto* const told = check::sent<TransferReply>(event)) {
+      untold.erase(told->transaction);
+    } else if (const auto* const request = check::sent<StepRequest>(event)) {
+      return see_request(event, *request);
+    } else if (const auto* const reply = check::delivered<StepReply>(event)) {
+      see_reply({reply->transaction, reply->step, reply->action}, event.time);
+    } else if (const auto* const decided = output_of<Decided>(event)) {
+      if (decided->verdict == Verdict::abort) return give_up(decided->transaction, event.time);
+    } else if (is_crash(event) && event.node == orchestrator) {
+      latest.clear();
+      untold.clear();
+    }
+    std::erase_if(latest, [&](const auto& one) { return !is_owed(one.first, one.second); });
+    return std::nullopt;
+  }
+  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Duration waits_for() const { return latest.empty() ? Duration{} : sent_within; }
+
+  bool is_owed(TransactionId transaction, const Asked& one) const {
+    return !one.is_closed || untold.contains(transaction);
+  }
+
+  Reason see_request(const Event& event, const StepRequest& request) {
+    const Key key{request.transaction, request.step, request.action};
+    if (answered.contains(key)) return std::nullopt;
+    const bool turns = request.action == Action::compensate;
+    Reason reason = turns ? give_up(request.transaction, event.time) : std::nullopt;
+    Asked& one = latest[request.transaction];
+    one = {.key = key, .service = event.peer, .since = event.time, .is_repeated = one.key == key};
+    return reason;
+  }
+
+  void see_reply(const Key& key, Time now) {
+    answered.insert(key);
+    const auto found = latest.find(std::get<TransactionId>(key));
+    if (found == latest.end() || found->second.key != key) return;
+    found->second.is_closed = true;
+    found->second.since = now;
+  }
+
+  Reason give_up(TransactionId transaction, Time now) {
+    const auto found = latest.find(transaction);
+    if (found == latest.end()) return std::nullopt;
+    Asked& one = found->second;
+    if (one.is_closed || std::get<Action>(one.key) != Action::execute) return std::nullopt;
+    const Duration waited = uptime.time_had(orchestrator, std::exchange(one.since, now), now);
+    one.is_closed = true;
+    if (one.is_repeated || waited <= reacted_within) return std::nullopt;
+    return fmt::format("{} gives a step of transaction {} up, and has asked {} only once for it",
+                       orchestrator, transaction, one.service);
+  }
+
+  Reason judge(Time now) const {
+    for (const auto& [transaction, one] : latest) {
+      const bool is_overdue = uptime.time_had(orchestrator, one.since, now) > sent_within;
+      if (!is_overdue || !is_owed(transaction, one)) continue;
+      if (one.is_closed) {
+        return fmt::format("since {} {} neither goes on with transaction {} nor answers the client",
+                           to_string(one.since), orchestrator, transaction);
+      }
+      return fmt::format("{} has no answer of {} in transaction {}, and has not asked since {}",
+                         orchestrator, one.service, transaction, to_string(one.since));
+    }
+    return std::nullopt;
+  }
+};
+
 }  // namespace
 
 std::vector<Property> saga_properties() {
@@ -202,7 +363,8 @@ std::vector<Property> saga_properties() {
            "Richardson 2018, chapter 4"}),
       check::always<StepsAreUndoneInReverse>(
           {"SG-S3", "Order",
-           "Steps are undone in reverse order, and a step that was called off is not made later.",
+           "Steps are made one after the other and undone in reverse order, and one that was "
+           "called off is not made later.",
            "Garcia-Molina and Salem 1987"}),
       check::always<SagasAreOnTheDisk>(
           {"SG-S4", "Durable progress",
@@ -211,7 +373,17 @@ std::vector<Property> saga_properties() {
       check::always<NoAccountFallsBelowZero, Searched::yes>(
           {"SG-S5", "Countermeasure",
            "No account falls below 0, whatever other sagas do between two steps.",
-           "Richardson 2018, chapter 4"})};
+           "Richardson 2018, chapter 4"}),
+      check::always<NothingPaidInIsTakenBack>(
+          {"SG-S6", "Pivot",
+           "Nothing is paid in, and no letter sent, while a step can be refused; from then on the "
+           "saga does not turn back.",
+           "Richardson 2018, chapter 4"}),
+      check::eventually<SagasKeepGoing>(
+          {"SG-L1", "Retries",
+           "A step without an answer is asked for again; behind an answer comes the next step, or "
+           "the word to the client.",
+           "the exercise"})};
 }
 
 }  // namespace dsys::transactions
