@@ -81,11 +81,13 @@ void Application::handle(CacheContext& context, NodeId /*from*/, const Loaded& m
   answer(context, message.key, Status::ok, message.row);
 }
 
-void Application::answer(CacheContext& context, const std::string& key, Status status,
-                         const Row& row) {
+void Application::answer(CacheContext& context, const std::string& key, Status status, Row row) {
   const auto search = searches.extract(key);
   if (search.empty()) return;  // a refresh
   context.cancel_timer(AskAgain{key});
+  // The row may have been read before a write that a user was told of here.
+  const auto own = written.find(key);
+  if (own != written.end() && own->second.version > row.version) row = own->second;
   for (const Asker& one : search.mapped().askers) {
     context.send(one.user, ReadReply{one.request, status, row});
   }
@@ -98,6 +100,10 @@ void Application::answer(CacheContext& context, const std::string& key, Status s
 // --- A user writes: first the database, then the cache ---
 
 void Application::handle(CacheContext& context, NodeId from, const WriteRequest& message) {
+  // Done twice, it could undo a later write.
+  const auto [request, is_new] = requests.try_emplace(message.request);
+  if (request->second != 0) context.send(from, WriteReply{message.request, request->second});
+  if (!is_new) return;
   const Call call = ++calls;
   const Store store{call, message.key, message.exists};
   writes[call] = {.asker = {from, message.request}, .store = store};
@@ -111,6 +117,8 @@ void Application::handle(CacheContext& context, NodeId /*from*/, const Stored& m
   context.cancel_timer(DatabaseTimeout{message.call});
   found->second.version = message.version;
   local.erase(message.key);
+  Row& own = written[message.key];
+  if (message.version > own.version) own = {message.version, found->second.store.exists};
   const NodeId owner = rules->owner_of(ring, message.key);
   if (owner == NodeId{}) return end_write(context, message.call);
   context.send(owner, Invalidate{message.key, message.version});
@@ -127,6 +135,7 @@ void Application::handle(CacheContext& context, NodeId /*from*/, const Invalidat
 void Application::end_write(CacheContext& context, Call call) {
   const OpenWrite write = writes.extract(call).mapped();
   context.cancel_timer(CacheTimeout{call});
+  requests[write.asker.request] = write.version;
   context.send(write.asker.user, WriteReply{write.asker.request, write.version});
 }
 

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <set>
+#include <string_view>
 #include <utility>
 
 namespace dsys::cache {
@@ -43,15 +44,27 @@ void add_reader(Play& play, Notation& rest) {
   play.users.push_back({.wishes = is_avalanche ? avalanche_wishes() : fashion_wishes()});
 }
 
+// Those of the user above, which is to have so many more.
+std::vector<Wish>& wishes_above(Play& play, std::string_view word, std::size_t more) {
+  if (play.users.empty()) throw UsageError(fmt::format("{}: must stand below a line `user`", word));
+  std::vector<Wish>& wishes = play.users.back().wishes;
+  if (wishes.size() + more > 10'000) {
+    throw UsageError(fmt::format("{}: a user must have 10000 wishes at most", word));
+  }
+  return wishes;
+}
+
 void repeat_wishes(Play& play, Notation& rest) {
-  if (play.users.empty()) throw UsageError("repeat: must stand below a line `user`");
   const auto times = rest.next<unsigned>("times");
   const auto more = rest.next<std::vector<Wish>>("wishes");
-  std::vector<Wish>& wishes = play.users.back().wishes;
-  if (wishes.size() + times * more.size() > 10'000) {
-    throw UsageError("repeat: a user must have 10000 wishes at most");
-  }
+  std::vector<Wish>& wishes = wishes_above(play, "repeat", times * more.size());
   for (unsigned i = 0; i < times; ++i) wishes.insert(wishes.end(), more.begin(), more.end());
+}
+
+void add_scan(Play& play, Notation& rest) {
+  const auto keys = rest.next<unsigned>("keys");
+  std::vector<Wish>& wishes = wishes_above(play, "scan", keys);
+  for (unsigned i = 1; i <= keys; ++i) wishes.push_back({1ms, fmt::format("k{}", i)});
 }
 
 // --- The participants ---
@@ -72,6 +85,7 @@ Cast users_of(const Play& play, const std::vector<NodeId>& applications,
     users.insert(users.end(), crowd->users ? *crowd->users : applications.size(),
                  {.habit = crowd->habit});
   }
+  if (users.empty() && play.prober) users.emplace_back();
   if (users.empty()) throw UsageError("nobody asks; add a line such as `user wishes=[(20ms k1)]`");
   users[0].given = given;
   Cast cast;
@@ -136,6 +150,11 @@ Cast cast_of(const Implementation& players, unsigned nodes, const Play& play) {
   for (sim::Participant& one : cast) {
     one.is_scripted = are_all_given && node_letter(one.id) != 'k' && node_letter(one.id) != 'a';
   }
+  if (play.prober) {
+    Prober prober = *play.prober;
+    prober.cache = caches.front();
+    cast.push_back({node_id('p', 1), factory_of<CacheProtocol>(prober), true});
+  }
   return cast;
 }
 
@@ -169,13 +188,20 @@ const problem::Casting& casting() {
                           user),
        word_read_by<Play, repeat_wishes>("repeat TIMES [(Wish)...]",
                                          "more wishes for the user above"),
+       word_read_by<Play, add_scan>("scan KEYS", "the user above reads k1, k2, ..., one each ms"),
        word_read_by<Play, add_reader>("reader avalanche|fashion",
                                       "a user who reads k1 to k70 at once, again and again; or "
                                       "mostly k1 to k4, and later k5 to k8"),
        word<&Play::crowd>("crowd", "one more user at each application, or so many `users`", crowd),
        word<&Play::lists>("operator",
                           "o1, `after` its line before: tells the applications to use all caches "
-                          "but those in `without`; the story has the note")},
+                          "but those in `without`; the story has the note"),
+       word<&Play::prober>("prober",
+                           "p1 talks to the first cache, a step each 6ms: it asks for rows and "
+                           "fills them in; by chance it tells of changes, fills in what is old, "
+                           "late or without a lease, and says that the cache has returned",
+                           "steps:..100000 keys:1..100 change_percent:..100 "
+                           "careless_percent:..100 return_percent:..100")},
       {.nodes = 1});
   return words;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "problems/cache/given/database.hpp"
+#include "problems/cache/given/prober.hpp"
 #include "problems/cache/given/user.hpp"
 #include "problems/cache/parts.hpp"
 
@@ -38,6 +39,7 @@ struct Play {
   std::optional<Crowd> crowd{};
   Database database{};
   std::vector<ListChange> lists{};
+  std::optional<Prober> prober{};
 };
 
 Cast cast_of(const Implementation& players, unsigned nodes, const Play& play);

@@ -24,9 +24,10 @@ void CacheServer::handle(CacheContext& context, NodeId from, const Get& message)
   if (found != copies.end() && rules->is_fresh(found->second, now)) {
     Copy& copy = found->second;
     count_use(copy);
+    remember(message.key, copy.row.version, now);
     reply.outcome = Outcome::hit;
     reply.row = copy.row;
-    const bool is_due = rules->is_refresh_due(copy.expires - now, copy.load_time, context.random());
+    const bool is_due = rules->is_refresh_due(copy, now, context.random());
     if (is_due) reply.lease = grant_lease(message.key, now);
   } else {
     reply.lease = grant_lease(message.key, now);
@@ -86,7 +87,9 @@ void CacheServer::put(CacheContext& context, const Fill& fill, Duration load_tim
   Copy& copy = found == copies.end() ? copies[fill.key] : found->second;
   if (found == copies.end()) count_use(copy);
   copy.row = fill.row;
-  copy.expires = context.now() + rules->lifetime(config, fill.row, context.random());
+  const Duration life = rules->lifetime(config, fill.row, context.random());
+  copy.halfway = context.now() + life / 2;
+  copy.expires = context.now() + life;
   copy.load_time = load_time;
 }
 
@@ -115,10 +118,13 @@ void CacheServer::handle(CacheContext& context, NodeId from, const Invalidate& m
   const auto copy = copies.find(message.key);
   const bool is_old = copy != copies.end() && copy->second.row.version < message.version;
   if (is_old) copies.erase(copy);
-  Tombstone& tombstone = tombstones[message.key];
-  tombstone.version = std::max(tombstone.version, message.version);
-  tombstone.until = context.now() + config.memory;
+  remember(message.key, message.version, context.now());
   context.send(from, Invalidated{message.key, message.version});
+}
+
+void CacheServer::remember(const std::string& key, Version version, Time now) {
+  Tombstone& tombstone = tombstones[key];
+  tombstone = {std::max(tombstone.version, version), now + config.memory};
 }
 
 // It was away, and has missed what became invalid meanwhile.

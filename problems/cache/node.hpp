@@ -6,7 +6,7 @@
 // is agreed on.
 //
 // The rules see to it that a row comes in only with a good lease, that it is no older than the
-// latest Invalidate that the cache remembers, and that no more than `loads_max` loads are open.
+// latest version that the cache remembers, and that no more than `loads_max` loads are open.
 //
 // Invariants:
 //   1. A key has one lease, and a new one has a higher number, so an old fill never matches.
@@ -36,7 +36,7 @@ struct Lease {
 };
 DSYS_DESCRIBE(Lease, number, granted)
 
-// What is left of a row that has become invalid: nothing older may come back.
+// A version that was served or told outlasts its row: nothing older may come back.
 struct Tombstone {
   Version version = 0;
   Time until{};
@@ -73,6 +73,7 @@ struct CacheServer {
   void put(CacheContext& context, const Fill& fill, Duration load_time);
   void evict_one(CacheContext& context);
   void count_use(Copy& copy);
+  void remember(const std::string& key, Version version, Time now);
 };
 DSYS_DESCRIBE(CacheServer, config, rules, copies, leases, tombstones, next_lease, uses, tenure)
 
@@ -129,6 +130,10 @@ struct Application {
   std::map<std::string, LocalCopy> local{};
   Call calls = 0;
 
+  // --- Its own writes ---
+  std::map<RequestNumber, Version> requests{};  // 0: it has no answer yet
+  std::map<std::string, Row> written{};         // the latest of each key
+
   // --- What wakes it ---
   using Messages =
       Handled<ReadRequest, GetReply, Loaded, WriteRequest, Stored, Invalidated, SetCaches>;
@@ -155,10 +160,10 @@ struct Application {
   void adopt(const std::vector<Listed>& list);
   void ask_cache(CacheContext& context, const std::string& key);
   void load(CacheContext& context, const std::string& key, NodeId cache, LeaseNumber lease);
-  void answer(CacheContext& context, const std::string& key, Status status, const Row& row);
+  void answer(CacheContext& context, const std::string& key, Status status, Row row);
   void end_write(CacheContext& context, Call call);
 };
 DSYS_DESCRIBE(Application, config, rules, version, caches, ring, searches, loads, writes, local,
-              calls)
+              calls, requests, written)
 
 }  // namespace dsys::cache

@@ -18,12 +18,13 @@ namespace dsys::cache {
 // A row in a cache.
 struct Copy {
   Row row;
+  Time halfway{};  // through its life
   Time expires{};
   Duration load_time{};       // from the lease to the row
   std::uint64_t uses = 0;     // the fill that brought it in, and each hit
   std::uint64_t used_at = 0;  // the latest of them, by a count of all
 };
-DSYS_DESCRIBE(Copy, row, expires, load_time, uses, used_at)
+DSYS_DESCRIBE(Copy, row, halfway, expires, load_time, uses, used_at)
 
 // What a cache knows of a key when a fill comes.
 struct Known {
@@ -44,9 +45,12 @@ struct Rules {
   }
 
   // Soon it will expire: the less is left, and the longer a load takes, the more probable. XFetch
-  // (Vattani, Chierichetti and Lowenstein 2015), with beta = 1.
-  DSYS_RULE(bool, is_refresh_due, (Duration left, Duration load_time, Random& random)) {
-    return left < 20 * load_time && left <= random.exponential(load_time);
+  // (Vattani, Chierichetti and Lowenstein 2015), with beta = 1; but never in the first half of a
+  // life.
+  DSYS_RULE(bool, is_refresh_due, (const Copy& copy, Time now, Random& random)) {
+    const Duration left = copy.expires - now;
+    return now >= copy.halfway && left < 20 * copy.load_time &&
+           left <= random.exponential(copy.load_time);
   }
 
   // One loads, and the others wait; but not for ever.

@@ -95,8 +95,8 @@ TEST_CASE("a row ends by the clock of Redis, however late its answer is") {
   court.answers(0, Outcome::load, 7);
   court.emits(k1, Fill{"k", {1, true}, 7});
   court.now = 5s;
-  CHECK_FALSE(court.answers(999, Outcome::hit));
-  CHECK(court.answers(1000, Outcome::hit));
+  CHECK_FALSE(court.answers(1000, Outcome::hit));
+  CHECK(court.answers(1001, Outcome::hit));
 }
 
 TEST_CASE("an old row does not age while a message is overdue, and does afterwards") {

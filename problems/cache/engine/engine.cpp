@@ -107,6 +107,12 @@ constexpr const char* evicts_otherwise =
 std::vector<live::SetAside> not_played_on_redis() {
   return {{{"victims", "fashion"}, evicts_otherwise},
           {{"clock"}, "Redis goes by the date of the machine, which dsys does not set"},
+          {{"first-rows", "changing-lru", "changing-lfu", "ageing-lru", "ageing-lfu", "lives",
+            "careless", "careless-full", "careless-dates", "long-memory", "served-before"},
+           "it tries the cache of a learner, and Redis plays the caches"},
+          {{"side-by-side", "long-wait", "silent-database", "second-life", "old-list", "restless",
+            "bad-network", "rush", "five-shares", "ten-shares", "first-leaves"},
+           "its moments are set by the simulator's clock"},
           {{"through", "behind"}, "Redis does not write to a database"},
           {{"cache.random-replicas", "cache.never-main", "cache.no-bound", "cache.lfu-no-age",
             "cache.dead-branch", "cache.lru-as-expiry", "cache.wall-clock-ttl",

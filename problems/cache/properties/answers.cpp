@@ -1,5 +1,5 @@
-// CA-S1, CA-S7, CA-S13 and CA-L4: what users are told, and when.
-#include "problems/cache/properties/judges.hpp"
+// CA-S1, CA-S7, CA-S13 and CA-S14: what users are told, and when.
+#include "problems/cache/properties/desks.hpp"
 
 #include <fmt/format.h>
 
@@ -14,59 +14,6 @@
 
 namespace dsys::cache {
 namespace {
-
-// --- What users want ---
-
-struct Want {
-  std::string key;
-  Time at{};
-  bool exists = true;  // what it writes
-};
-
-struct Wants {
-  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
-                                    EventKind::send};
-  using Asker = std::pair<NodeId, RequestNumber>;
-  std::map<std::pair<NodeId, Asker>, Want> open{};  // by application
-
-  void observe(const Event& event) {
-    if (check::is_crash(event)) {
-      std::erase_if(open, [&](const auto& one) { return one.first.first == event.node; });
-    }
-    if (const auto* const read = delivered<ReadRequest>(event)) {
-      open.try_emplace({event.node, {event.peer, read->request}}, Want{read->key, event.time});
-    } else if (const auto* const write = delivered<WriteRequest>(event)) {
-      open.try_emplace({event.node, {event.peer, write->request}},
-                       Want{write->key, event.time, write->exists});
-    }
-  }
-  // Of an answer that is being sent.
-  const Want* find(const Event& event, RequestNumber request) const {
-    const auto found = open.find({event.node, {event.peer, request}});
-    return found == open.end() ? nullptr : &found->second;
-  }
-  std::optional<Time> earliest(NodeId application, const std::string& key) const {
-    std::optional<Time> first;
-    for (auto one = open.lower_bound({application, {}}); one != open.end(); ++one) {
-      const auto& [asker, want] = *one;
-      if (asker.first != application) break;
-      if (want.key == key) first = std::min(first.value_or(want.at), want.at);
-    }
-    return first;
-  }
-};
-
-// Those of them that have no answer yet.
-struct OpenWants : Wants {
-  void observe(const Event& event) {
-    Wants::observe(event);
-    if (const auto* const read = sent<ReadReply>(event)) {
-      open.erase({event.node, {event.peer, read->request}});
-    } else if (const auto* const write = sent<WriteReply>(event)) {
-      open.erase({event.node, {event.peer, write->request}});
-    }
-  }
-};
 
 // --- CA-S1 ---
 
@@ -147,8 +94,10 @@ struct WritesAreInTheDatabase {
 
 // Of an application, about a key: at the database and at the caches.
 struct Inquiry {
-  Time asked_at{};  // or when the first came who wants the answer, if that was later
-  Time answered_at{};
+  Time asked_at{};
+  std::optional<Time> row_at{};  // when the latest answer came that had a row
+  Time
+      row_asked_at{};  // the latest question before it, or the first who wanted it if that is later
 };
 
 struct OwnCopiesAreYoung {
@@ -156,13 +105,14 @@ struct OwnCopiesAreYoung {
                                     EventKind::send};
   const Weather& weather;
   const Roles& roles;
-  const OpenWants& wants;
+  const Wants& wants;
   std::map<NodeId, std::map<std::string, Inquiry>> latest{};
 
   Reason observe_before(const Event& event) {
     Reason reason = judge(event);
     if (check::is_crash(event)) latest.erase(event.node);
-    note<Get, GetReply>(event);
+    const auto* const reply = delivered<GetReply>(event);
+    if (reply == nullptr || reply->outcome == Outcome::hit) note<Get, GetReply>(event);
     note<Load, Loaded>(event);
     note<Store, Stored>(event);
     return reason;
@@ -173,9 +123,10 @@ struct OwnCopiesAreYoung {
       latest[event.node][question->key].asked_at = event.time;
     } else if (const auto* const answer = delivered<Answer>(event)) {
       Inquiry& inquiry = latest[event.node][answer->key];
-      inquiry.answered_at = event.time;
-      const auto first = wants.earliest(event.node, answer->key);
-      if (first) inquiry.asked_at = std::max(inquiry.asked_at, *first);
+      const std::vector<Time> readers = wants.readers(event.node, answer->key);
+      inquiry.row_at = event.time;
+      inquiry.row_asked_at = std::max(
+          {inquiry.row_asked_at, inquiry.asked_at, readers.empty() ? Time{} : readers.front()});
     }
   }
   // Who asks while an answer is on its way may share it.
@@ -183,88 +134,74 @@ struct OwnCopiesAreYoung {
     const auto* const reply = sent<ReadReply>(event);
     const CacheConfig* const config = reply == nullptr ? nullptr : roles.application(event.node);
     if (config == nullptr || reply->status != Status::ok) return std::nullopt;
-    const Want* const want = wants.find(event, reply->request);
+    const Want* const want = wants.find_open(event, reply->request);
     if (want == nullptr) return std::nullopt;
-    const auto& inquiries = value_at(latest, event.node);
-    const auto found = inquiries.find(want->key);
-    if (found == inquiries.end()) {
-      return fmt::format("{} tells {} of {}, and has asked nobody", event.node, event.peer,
-                         want->key);
+    const Inquiry& inquiry = value_at(value_at(latest, event.node), want->key);
+    if (!inquiry.row_at) {
+      return fmt::format("{} tells {} of {}, and nobody has given it that row", event.node,
+                         event.peer, want->key);
     }
-    const Inquiry& inquiry = found->second;
-    const Duration age = want->at - inquiry.asked_at;
+    const Duration age = want->at - inquiry.row_asked_at;
     const bool is_young = age <= config->local_time * weather.slack();
-    if (is_young || inquiry.answered_at >= want->at) return std::nullopt;
-    return fmt::format("{} tells {} of {} out of its own copy, and has asked {} before", event.node,
-                       event.peer, want->key, to_string(age));
+    if (is_young || *inquiry.row_at >= want->at) return std::nullopt;
+    return fmt::format("{} tells {} of {} out of its own copy, which it has asked for {} before",
+                       event.node, event.peer, want->key, to_string(age));
   }
 };
 
-// --- CA-L4 ---
+// --- CA-S14 ---
 
-struct EverybodyIsAnswered {
-  const check::Calm& calm;
-  const Roles& roles;
-  const OpenWants& wants;
-  std::map<std::pair<NodeId, Call>, Time> gets{};                                // to caches
-  std::map<std::pair<NodeId, std::string>, std::pair<Version, Time>> changes{};  // to caches
-  Time no_want_before{};  // none can be overdue until then
+struct TheOwnerHearsFirst {
+  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
+                                    EventKind::send};
+  struct Telling {
+    std::map<std::string, std::map<Version, std::pair<NodeId, Time>>> told{};  // whom, and when
+    std::map<std::string, Version> confirmed{};
+    std::map<NodeId, Time> silent_since{};  // of caches that owe an answer
+  };
+  const Desks& desks;
+  const Wants& wants;
+  std::map<NodeId, Telling> all{};
 
-  Reason observe(const Event& event) {
-    Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
-    if (check::is_crash(event)) {
-      std::erase_if(gets, [&](const auto& one) { return one.first.first == event.node; });
-      std::erase_if(changes, [&](const auto& one) { return one.first.first == event.node; });
-    }
-    if (const auto* const get = delivered<Get>(event)) {
-      if (roles.cache(event.node) != nullptr) gets[{event.node, get->call}] = event.time;
-    } else if (const auto* const reply = sent<GetReply>(event)) {
-      gets.erase({event.node, reply->call});
-    } else if (const auto* const change = delivered<Invalidate>(event)) {
-      if (roles.cache(event.node) != nullptr) {
-        changes[{event.node, change->key}] = {change->version, event.time};
-      }
-    } else if (const auto* const done = sent<Invalidated>(event)) {
-      const auto open = changes.find({event.node, done->key});
-      const bool is_answer = open != changes.end() && done->version >= open->second.first;
-      if (is_answer) changes.erase(open);
-    }
-    return reason;
-  }
-  Reason finish(const check::Ending& ending) { return judge(ending.time); }
-
-  Reason judge(Time now) {
-    constexpr Duration at_once = 20ms;
-    if (!calm.all_connected()) return std::nullopt;
-    for (const auto& [key, since] : gets) {
-      if (now - std::max(since, calm.since()) <= at_once) continue;
-      return fmt::format("{} has not answered call {} since {}", key.first, key.second,
-                         to_string(since));
-    }
-    for (const auto& [key, change] : changes) {
-      if (now - std::max(change.second, calm.since()) <= at_once) continue;
-      return fmt::format("{} has not confirmed version {} of {} since {}", key.first, change.first,
-                         key.second, to_string(change.second));
-    }
-    return now <= no_want_before ? std::nullopt : judge_wants(now);
-  }
-
-  Reason judge_wants(Time now) {
-    constexpr Duration grace = 100ms;
-    no_want_before = now + grace;
-    for (const auto& [asker, want] : wants.open) {
-      const CacheConfig* const config = roles.application(asker.first);
-      if (config == nullptr) continue;
-      const Duration allowed = clock_error * (config->cache_timeout + config->lease_time +
-                                              config->wait_time + config->database_timeout) +
-                               grace;
-      const Time due = std::max(want.at, calm.since()) + allowed;
-      no_want_before = std::min(no_want_before, due);
-      if (now <= due) continue;
-      return fmt::format("{} has not answered request {} of {} since {}", asker.first,
-                         asker.second.second, asker.second.first, to_string(want.at));
+  Reason observe_before(const Event& event) {
+    const CacheConfig* const config = desks.roles.application(event.node);
+    if (config == nullptr) return std::nullopt;
+    if (check::is_crash(event)) all.erase(event.node);
+    Telling& telling = all[event.node];
+    if (event.kind == EventKind::deliver) telling.silent_since.erase(event.peer);
+    if (sent<Get>(event) != nullptr) telling.silent_since.try_emplace(event.peer, event.time);
+    if (const auto* const change = sent<Invalidate>(event)) {
+      telling.told[change->key].try_emplace(change->version, event.peer, event.time);
+      telling.silent_since.try_emplace(event.peer, event.time);
+    } else if (const auto* const done = delivered<Invalidated>(event)) {
+      Version& confirmed = telling.confirmed[done->key];
+      confirmed = std::max(confirmed, done->version);
+    } else if (const auto* const reply = sent<WriteReply>(event)) {
+      return judge(event, *reply, telling, *config);
     }
     return std::nullopt;
+  }
+  // A later version says all that this one would. Under a new list the owner is not sure.
+  Reason judge(const Event& event, const WriteReply& reply, const Telling& telling,
+               const CacheConfig& config) const {
+    const Want* const want = wants.find_open(event, reply.request);
+    const Desk& desk = value_at(desks.all, event.node);
+    if (want == nullptr || desk.caches.empty() || desk.listed_at > want->at) return std::nullopt;
+    if (value_at(telling.confirmed, want->key) >= reply.version) return std::nullopt;
+    const auto& told = value_at(telling.told, want->key);
+    const auto first = told.lower_bound(reply.version);
+    if (first == told.end()) {
+      return fmt::format("{} tells {} that {} is written, and has told no cache of version {}",
+                         event.node, event.peer, want->key, reply.version);
+    }
+    for (auto one = first; one != told.end(); ++one) {
+      const auto& [cache, at] = one->second;
+      const auto silent = telling.silent_since.find(cache);
+      const Time since = silent == telling.silent_since.end() ? at : std::min(at, silent->second);
+      if (event.time - since >= config.cache_timeout / clock_error) return std::nullopt;
+    }
+    return fmt::format("{} tells {} that {} is written, and has not waited for {} to confirm it",
+                       event.node, event.peer, want->key, first->second.first);
   }
 };
 
@@ -315,8 +252,10 @@ std::vector<Property> answer_properties() {
           {"CA-S13", "Own copies",
            "An application answers out of a copy of its own only for a moment after it has asked.",
            "exercise"}),
-      check::eventually<EverybodyIsAnswered>(
-          {"CA-L4", "An answer", "Whoever asks is answered, whoever else is silent.", "exercise"}),
+      check::always<TheOwnerHearsFirst>(
+          {"CA-S14", "Owner first",
+           "A user hears of its write when the owner of the key has confirmed it, or is silent.",
+           "exercise"}),
       check::sometimes<CacheSays<Outcome::hit>>("CA-W1", "a cache has the row",
                                                 "A request is a hit."),
       check::sometimes<CacheSays<Outcome::load>>("CA-W2", "a row is loaded",
@@ -332,7 +271,8 @@ std::vector<Property> answer_properties() {
 
 std::vector<Property> properties() {
   return check::in_order({copy_properties(), lease_properties(), room_properties(),
-                          application_properties(), answer_properties()});
+                          application_properties(), load_properties(), answer_properties(),
+                          progress_properties()});
 }
 
 }  // namespace dsys::cache

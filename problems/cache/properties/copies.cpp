@@ -22,7 +22,7 @@ struct NothingComesBack {
   static Reason judge(const Event& event, const GetReply& reply, const Ledger& ledger,
                       const CacheConfig& /*config*/, int /*slack*/) {
     if (reply.outcome != Outcome::hit) return std::nullopt;
-    const Version known = ledger.known_of(reply.key);
+    const Version known = value_at(ledger.known, reply.key);
     if (reply.row.version < known) {
       return fmt::format("{} serves version {} of {}, and has known of version {}", event.node,
                          reply.row.version, reply.key, known);
@@ -42,7 +42,7 @@ struct NothingOutlivesItsTime {
     if (reply.outcome != Outcome::hit) return std::nullopt;
     const Source* const source = ledger.source(reply.key, reply.row.version);
     const Duration most = slack * longest_life(config, reply.row);
-    if (source == nullptr || event.time - source->at < most) return std::nullopt;
+    if (source == nullptr || event.time - source->at <= most) return std::nullopt;
     return fmt::format("{} serves {} of {}, which was filled in {} ago", event.node,
                        text_of(reply.row), reply.key, to_string(event.time - source->at));
   }
@@ -77,7 +77,8 @@ struct WhatIsThereIsServed {
     const auto& [version, source] = *rows->second.rbegin();
     const Duration least = longest_life(config, source.row) * 4 / 5 / slack;
     const bool is_there = source.is_sure && !source.is_before &&
-                          version >= ledger.known_of(reply.key) && event.time - source.at < least;
+                          version >= value_at(ledger.heard, reply.key) &&
+                          event.time - source.at < least;
     if (source.row.exists != exists || !is_there) return std::nullopt;
     return fmt::format("{} was told {} of {} only {} ago, and has to ask again", event.node,
                        text_of(source.row), reply.key, to_string(event.time - source.at));
@@ -87,22 +88,23 @@ struct WhatIsThereIsServed {
 }  // namespace
 
 std::vector<Property> copy_properties() {
-  return {check::always<EachReply<NothingComesBack>, check::Searched::yes>(
-              {"CA-S2", "No way back",
-               "What a cache has served or heard of is the least that it serves from then on, and "
-               "nothing from before it was out of the list.",
-               "Nishtala et al. 2013, section 3.2.1"}),
-          check::always<EachReply<NothingOutlivesItsTime>>(
-              {"CA-S5", "Expiry", "A row is served for no longer than its time to live.",
-               "memcached, protocol.txt"}),
-          check::always<EachReply<RowsComeFromTheDatabase>>(
-              {"CA-S8", "Source", "A cache serves only what was filled in with a good lease.",
-               "Nishtala et al. 2013, section 3.2.1"}),
-          check::always<EachReply<WhatIsThereIsServed<true>>>(
-              {"CA-S10", "Use", "A row that is there, young and valid is served.", "exercise"}),
-          check::always<EachReply<WhatIsThereIsServed<false>>>(
-              {"CA-L3", "Absence", "That there is no row is remembered, too, for its own time.",
-               "exercise"})};
+  return {
+      check::always<EachReply<NothingComesBack>, check::Searched::yes>(
+          {"CA-S2", "No way back",
+           "A cache serves nothing older than it has served or heard of, for as long as it must "
+           "remember that, and nothing from before it was out of the list.",
+           "Nishtala et al. 2013, section 3.2.1"}),
+      check::always<EachReply<NothingOutlivesItsTime>>(
+          {"CA-S5", "Expiry", "A row is served for no longer than its time to live.",
+           "memcached, protocol.txt"}),
+      check::always<EachReply<RowsComeFromTheDatabase>>(
+          {"CA-S8", "Source", "A cache serves only what was filled in with a good lease.",
+           "Nishtala et al. 2013, section 3.2.1"}),
+      check::always<EachReply<WhatIsThereIsServed<true>>>(
+          {"CA-S10", "Use", "A row that is there, young and valid is served.", "exercise"}),
+      check::always<EachReply<WhatIsThereIsServed<false>>>(
+          {"CA-L3", "Absence", "That there is no row is remembered, too, for its own time.",
+           "exercise"})};
 }
 
 }  // namespace dsys::cache

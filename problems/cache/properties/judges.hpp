@@ -24,7 +24,9 @@ std::vector<Property> copy_properties();
 std::vector<Property> lease_properties();
 std::vector<Property> room_properties();
 std::vector<Property> application_properties();
+std::vector<Property> load_properties();
 std::vector<Property> answer_properties();
+std::vector<Property> progress_properties();
 
 // A node's clock may run half as fast or twice as fast: a time that it measures is between half and
 // double of what it should be.
@@ -67,15 +69,14 @@ struct Roles {
 struct Grant {
   LeaseNumber lease = 0;
   Time at{};
-  bool is_used = false;     // a Fill has come with it
-  bool is_doubted = false;  // the row has changed since: then the lease may be over
+  bool is_used = false;     // a Fill has come with it, and had to be taken
+  bool is_doubted = false;  // it may be over: the row has changed, or a Fill may have been refused
 };
 
 // A row that came with a lease that may have been good.
 struct Source {
   Row row;
   Time at{};
-  Duration load_time{};    // from the lease to the fill
   bool is_sure = false;    // it was good, and nothing newer was known
   bool is_before = false;  // since then the cache was out of the list
 };
@@ -83,7 +84,10 @@ struct Source {
 struct Ledger {
   std::map<std::string, Grant> grants{};
   std::map<std::string, std::map<Version, Source>> sources{};
-  std::map<std::string, Version> known{};  // the latest that it has confirmed or served
+  std::map<std::string, Version> known{};                 // the least that it may serve
+  std::map<std::string, std::map<Version, Time>> told{};  // when it has last confirmed or served it
+  std::map<std::string, Version>
+      heard{};  // the highest in any message: it may refuse what is lower
   Tenure tenure = 0;
 
   const Source* source(const std::string& key, Version version) const {
@@ -92,9 +96,13 @@ struct Ledger {
     const auto found = rows->second.find(version);
     return found == rows->second.end() ? nullptr : &found->second;
   }
-  Version known_of(const std::string& key) const {
-    const auto found = known.find(key);
-    return found == known.end() ? 0 : found->second;
+  // The highest version that it has confirmed or served after that time.
+  Version told_since(const std::string& key, Time since) const {
+    Version highest = 0;
+    for (const auto& [version, at] : value_at(told, key)) {
+      if (at > since) highest = version;
+    }
+    return highest;
   }
 };
 
@@ -111,27 +119,35 @@ struct Ledgers {
     if (const auto* const get = delivered<Get>(event)) {
       begin_tenure(ledger, get->tenure);
     } else if (const auto* const reply = sent<GetReply>(event)) {
-      if (reply->lease != 0) ledger.grants[reply->key] = {reply->lease, event.time};
-      if (reply->outcome == Outcome::hit) raise(ledger, reply->key, reply->row.version);
+      const bool is_new = reply->lease != value_at(ledger.grants, reply->key).lease;
+      if (reply->lease != 0 && is_new) ledger.grants[reply->key] = {reply->lease, event.time};
+      if (reply->outcome == Outcome::hit) tell(ledger, reply->key, reply->row.version, event.time);
     } else if (const auto* const fill = delivered<Fill>(event)) {
+      raise(ledger.heard[fill->key], fill->row.version);
       note_fill(ledger, *fill, *config, event.time, weather.slack());
     } else if (const auto* const change = delivered<Invalidate>(event)) {
+      raise(ledger.heard[change->key], change->version);
       const auto grant = ledger.grants.find(change->key);
       if (grant != ledger.grants.end()) grant->second.is_doubted = true;
     } else if (const auto* const done = sent<Invalidated>(event)) {
-      raise(ledger, done->key, done->version);
+      tell(ledger, done->key, done->version, event.time);
     }
   }
 
  private:
-  static void raise(Ledger& ledger, const std::string& key, Version version) {
-    Version& known = ledger.known[key];
-    known = std::max(known, version);
+  static void raise(Version& version, Version least) { version = std::max(version, least); }
+  static void tell(Ledger& ledger, const std::string& key, Version version, Time now) {
+    raise(ledger.known[key], version);
+    auto& times = ledger.told[key];
+    times.erase(times.begin(), times.lower_bound(version));
+    times[version] = now;
   }
-  static void begin_tenure(Ledger& ledger, Tenure told) {
-    if (told <= ledger.tenure) return;
-    ledger.tenure = told;
+  // The first one of a life may be taken for a new one, too.
+  static void begin_tenure(Ledger& ledger, Tenure tenure) {
+    if (tenure <= ledger.tenure) return;
+    ledger.tenure = tenure;
     ledger.grants.clear();
+    ledger.told.clear();
     for (auto& rows : ledger.sources) {
       for (auto& one : rows.second) one.second.is_before = true;
     }
@@ -142,10 +158,15 @@ struct Ledgers {
     if (found == ledger.grants.end() || found->second.lease != fill.lease) return;
     Grant& grant = found->second;
     const Duration age = now - grant.at;
-    if (std::exchange(grant.is_used, true) || age >= slack * config.lease_time) return;
-    const bool is_sure = !grant.is_doubted && age < config.lease_time / slack &&
-                         fill.row.version >= ledger.known_of(fill.key);
-    ledger.sources[fill.key][fill.row.version] = {fill.row, now, age, is_sure};
+    if (grant.is_used || age > slack * config.lease_time) return;
+    if (fill.row.version < ledger.heard[fill.key]) grant.is_doubted = true;
+    grant.is_used = !grant.is_doubted;
+    const bool is_sure = grant.is_used && age < config.lease_time / slack;
+    ledger.sources[fill.key][fill.row.version] = {fill.row, now, is_sure};
+    // What it need not remember any more does not keep this row out.
+    const Version remembered = ledger.told_since(fill.key, now - config.memory / slack);
+    Version& known = ledger.known[fill.key];
+    known = std::min(known, std::max(fill.row.version, remembered));
   }
 };
 

@@ -7,7 +7,6 @@
 #include <cstddef>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,12 +17,19 @@ namespace {
 // --- CA-L1 ---
 
 struct OneLoads {
-  std::set<std::pair<NodeId, LeaseNumber>> given{};  // also before a crash
+  // Also before a crash; to whom, and for which call.
+  std::map<std::pair<NodeId, LeaseNumber>, std::pair<NodeId, Call>> given{};
 
   Reason judge(const Event& event, const GetReply& reply, const Ledger& ledger,
                const CacheConfig& config, int slack) {
     if (reply.lease == 0) return std::nullopt;
-    if (!given.emplace(event.node, reply.lease).second) {
+    const std::pair asker{event.peer, reply.call};
+    const auto [first, is_new] = given.try_emplace({event.node, reply.lease}, asker);
+    if (!is_new) {
+      const Grant& latest = value_at(ledger.grants, reply.key);
+      const bool is_same_answer = first->second == asker && latest.lease == reply.lease &&
+                                  !latest.is_used && event.time - latest.at <= config.lease_time;
+      if (is_same_answer) return std::nullopt;  // to a Get that has come twice
       return fmt::format("{} gives lease {} for the second time", event.node, reply.lease);
     }
     if (auto reason = judge_refresh(event, reply, ledger, config, slack)) return reason;
@@ -36,17 +42,14 @@ struct OneLoads {
     return fmt::format("{} gives a lease for {}, and has given one {} ago", event.node, reply.key,
                        to_string(event.time - grant.at));
   }
-  // A row may be loaded again before it expires, but not as soon as it is there.
+  // A row may be loaded again before it expires, but not in the first half of the shortest life.
   static Reason judge_refresh(const Event& event, const GetReply& reply, const Ledger& ledger,
                               const CacheConfig& config, int slack) {
     const Source* const source =
         reply.outcome == Outcome::hit ? ledger.source(reply.key, reply.row.version) : nullptr;
-    if (source == nullptr) return std::nullopt;
-    const Duration life = longest_life(config, reply.row);
+    if (source == nullptr || !source->is_sure) return std::nullopt;
     const Duration age = event.time - source->at;
-    const bool is_young =
-        age < life / 4 / slack && life * 4 / 5 - age > 20 * slack * source->load_time;
-    if (!is_young) return std::nullopt;
+    if (age >= longest_life(config, reply.row) * 2 / 5 / slack) return std::nullopt;
     return fmt::format("{} wants {} loaded again, which was filled in only {} ago", event.node,
                        reply.key, to_string(age));
   }
@@ -63,7 +66,7 @@ struct SomebodyLoads {
     if (reply.outcome != Outcome::wait) return std::nullopt;
     const auto found = ledger.grants.find(reply.key);
     const bool is_loaded = found != ledger.grants.end() && !found->second.is_used &&
-                           event.time - found->second.at < slack * config.lease_time;
+                           event.time - found->second.at <= slack * config.lease_time;
     if (is_loaded) return std::nullopt;
     return fmt::format("{} lets {} wait for {}, and nobody has a good lease", event.node,
                        event.peer, reply.key);

@@ -2,17 +2,20 @@
 #include "problems/cache/properties/judges.hpp"
 
 #include "common/core/hash.hpp"
-#include "problems/cache/eviction.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <compare>
+#include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace dsys::cache {
@@ -43,72 +46,156 @@ struct ThereIsRoom {
 
 // --- CA-S4 ---
 
-// The same requests, to a policy of the library. It knows what must be there only as long as
-// nothing could have expired, and each fill was surely good.
-struct Shadow {
-  std::optional<Lru> lru{};
-  std::optional<Lfu> lfu{};
-  Time since{};
-  bool is_lost = false;
+struct Held {
+  std::uint64_t key = 0;  // its hash
+  std::uint64_t uses = 0;
+  Time filled{};
+  Duration life{};  // the shortest that it may have
+  Time served{};
 
-  explicit Shadow(const CacheConfig& config, Time now) : since(now) {
-    if (config.eviction == Eviction::lru) {
-      lru.emplace(config.capacity);
-    } else {
-      lfu.emplace(config.capacity, config.halve_after);
-    }
+  auto operator<=>(const Held&) const = default;
+  bool may_be_over(Time now, int slack) const {
+    return now - filled >= life / slack && served != now;
   }
-  bool has(Key key) const { return (lru ? lru->find(key) : lfu->find(key)) != no_slot; }
-  void use(Key key) { lru ? lru->request(key) : lfu->request(key); }
-  void drop(Key key) { lru ? lru->erase(key) : lfu->erase(key); }
 };
 
-struct TheRightOneGoes {
-  const Ledgers& ledgers;
-  std::map<NodeId, Shadow> shadows{};
+// What a cache may have, if it keeps to its policy.
+struct Shadow {
+  using Place = std::vector<Held>::iterator;
+  std::vector<Held> rows{};   // the least recently used first
+  std::uint32_t counted = 0;  // uses since they were halved
 
-  Reason observe_before(const Event& event) {
-    const CacheConfig* const config = ledgers.roles.cache(event.node);
-    if (config == nullptr) return std::nullopt;
-    if (check::is_crash(event)) shadows.erase(event.node);
-    Shadow& shadow = shadows.try_emplace(event.node, *config, event.time).first->second;
-    if (const auto* const get = delivered<Get>(event)) {
-      if (get->tenure > value_at(ledgers.all, event.node).tenure)
-        shadow = Shadow(*config, event.time);
-    }
-    if (const auto* const change = delivered<Invalidate>(event)) {
-      shadow.drop(hash_text(change->key));
-      shadow.is_lost = true;
-    }
-    const Duration shortest =
-        std::min(config->ttl, config->absent_ttl) * 4 / 5 / ledgers.weather.slack();
-    shadow.is_lost = shadow.is_lost || event.time - shadow.since >= shortest;
-    const auto* const reply = sent<GetReply>(event);
-    if (reply == nullptr || shadow.is_lost) return std::nullopt;
-    const Key key = hash_text(reply->key);
-    const bool is_hit = reply->outcome == Outcome::hit;
-    if (is_hit == shadow.has(key)) {
-      if (is_hit) shadow.use(key);
-      return std::nullopt;
-    }
-    const std::string_view rule = config->eviction == Eviction::lru ? "LRU" : "LFU";
-    return is_hit
-               ? fmt::format("{} still has {}, which had to go by {}", event.node, reply->key, rule)
-               : fmt::format("{} has evicted {}, which had to stay by {}", event.node, reply->key,
-                             rule);
+  auto operator<=>(const Shadow&) const = default;
+
+  Place find(std::uint64_t key) {
+    return std::find_if(rows.begin(), rows.end(), [&](const Held& one) { return one.key == key; });
   }
-  void observe(const Event& event) {
-    const auto* const fill = delivered<Fill>(event);
-    if (fill == nullptr) return;
-    const auto found = shadows.find(event.node);
-    if (found == shadows.end()) return;
-    Shadow& shadow = found->second;
-    const Source* const source =
-        value_at(ledgers.all, event.node).source(fill->key, fill->row.version);
-    const bool is_sure = source != nullptr && source->is_sure && source->at == event.time;
-    if (!is_sure) shadow.is_lost = true;
-    const Key key = hash_text(fill->key);
-    if (!shadow.has(key)) shadow.use(key);
+  Shadow without(std::uint64_t key) const {
+    Shadow rest = *this;
+    std::erase_if(rest.rows, [&](const Held& one) { return one.key == key; });
+    return rest;
+  }
+  // With LRU nobody has any uses, so it is the first.
+  std::uint64_t victim() const {
+    const auto has_fewer = [](const Held& one, const Held& other) { return one.uses < other.uses; };
+    return std::min_element(rows.begin(), rows.end(), has_fewer)->key;
+  }
+  Shadow with(const Held& row, const CacheConfig& config) const {
+    Shadow more = *this;
+    more.rows.push_back(row);
+    more.use(more.rows.end() - 1, config);
+    return more;
+  }
+  void use(Place row, const CacheConfig& config) {
+    std::rotate(row, row + 1, rows.end());
+    if (config.eviction == Eviction::lru) return;
+    ++rows.back().uses;
+    if (config.halve_after == 0 || ++counted < config.halve_after) return;
+    counted = 0;
+    for (Held& one : rows) one.uses = std::max<std::uint64_t>(1, one.uses / 2);
+  }
+};
+
+// Much cannot be seen: whether a row has expired, and has gone then; whether a doubtful fill was
+// taken. So all that may be is kept, and each answer rules some of it out. Too much of it ends the
+// judging of that cache.
+struct TheRightOneGoes {
+  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
+                                    EventKind::send};
+  using Shadows = std::vector<Shadow>;
+  const Ledgers& ledgers;
+  std::map<NodeId, Shadows> all{};
+  std::map<NodeId, Tenure> tenures{};
+
+  Reason observe(const Event& event) {
+    const CacheConfig* const config = ledgers.roles.cache(event.node);
+    if (config == nullptr || config->capacity == 0) return std::nullopt;
+    if (check::is_crash(event)) all.erase(event.node);
+    Shadows& shadows = all.try_emplace(event.node, 1).first->second;
+    const Ledger& ledger = value_at(ledgers.all, event.node);
+    if (ledger.tenure > std::exchange(tenures[event.node], ledger.tenure)) forget(shadows);
+    if (shadows.empty()) return std::nullopt;
+    if (const auto* const reply = sent<GetReply>(event)) {
+      return judge(event, *reply, *config, shadows);
+    }
+    if (const auto* const fill = delivered<Fill>(event)) {
+      const Source* const source = ledger.source(fill->key, fill->row.version);
+      const bool is_sure = source != nullptr && source->is_sure && source->at == event.time;
+      const Held row{.key = hash_text(fill->key),
+                     .filled = event.time,
+                     .life = longest_life(*config, fill->row) * 4 / 5};
+      Shadows next = is_sure ? Shadows{} : shadows;
+      for (Shadow& one : shadows) add_filled(std::move(one), row, *config, next);
+      shadows = tidied(std::move(next), *config);
+    } else if (const auto* const done = sent<Invalidated>(event)) {
+      // Whether the row had to go is for CA-S2 and CA-S10 to say.
+      Shadows next = shadows;
+      for (const Shadow& one : shadows) next.push_back(one.without(hash_text(done->key)));
+      shadows = tidied(std::move(next), *config);
+    }
+    return std::nullopt;
+  }
+
+  // The count towards the next halving may go on, or begin anew.
+  static void forget(Shadows& shadows) {
+    for (Shadow& one : shadows) one.rows.clear();
+    if (!shadows.empty()) shadows.emplace_back();
+  }
+  static Shadows tidied(Shadows shadows, const CacheConfig& config) {
+    constexpr std::size_t rows_max = 1500;
+    std::sort(shadows.begin(), shadows.end());
+    shadows.erase(std::unique(shadows.begin(), shadows.end()), shadows.end());
+    if (shadows.size() > 1 && shadows.size() * config.capacity > rows_max) shadows.clear();
+    return shadows;
+  }
+
+  // A row that has expired may go at any time, or stay until it is the victim or is filled again.
+  void add_filled(Shadow shadow, const Held& row, const CacheConfig& config, Shadows& into) const {
+    const int slack = ledgers.weather.slack();
+    const auto old = shadow.find(row.key);
+    if (old != shadow.rows.end()) {
+      const bool may_be_over = old->may_be_over(row.filled, slack);
+      old->filled = row.filled;
+      old->life = row.life;
+      into.push_back(shadow);
+      if (!may_be_over) return;
+      into.push_back(shadow.without(row.key).with(row, config));
+      shadow.use(old, config);
+      into.push_back(std::move(shadow));
+    } else if (shadow.rows.size() < config.capacity) {
+      into.push_back(shadow.with(row, config));
+    } else {
+      const std::uint64_t victim = shadow.victim();
+      for (const Held& one : shadow.rows) {
+        const bool may_go = one.key == victim || one.may_be_over(row.filled, slack);
+        if (may_go) into.push_back(shadow.without(one.key).with(row, config));
+      }
+    }
+  }
+
+  Reason judge(const Event& event, const GetReply& reply, const CacheConfig& config,
+               Shadows& shadows) const {
+    const std::uint64_t key = hash_text(reply.key);
+    const bool is_hit = reply.outcome == Outcome::hit;
+    Shadows left;
+    for (Shadow& one : shadows) {
+      const auto row = one.find(key);
+      const bool has = row != one.rows.end();
+      if (is_hit ? !has : has && !row->may_be_over(event.time, ledgers.weather.slack())) continue;
+      if (is_hit) {
+        row->served = event.time;
+        one.use(row, config);
+      }
+      left.push_back(std::move(one));
+    }
+    shadows = std::move(left);
+    const bool was_full = value_at(ledgers.all, event.node).sources.size() >= config.capacity;
+    if (!shadows.empty() || !was_full) return std::nullopt;
+    const std::string_view rule = config.eviction == Eviction::lru ? "LRU" : "LFU";
+    return is_hit
+               ? fmt::format("{} still has {}, which had to go by {}", event.node, reply.key, rule)
+               : fmt::format("{} has evicted {}, which had to stay by {}", event.node, reply.key,
+                             rule);
   }
 };
 

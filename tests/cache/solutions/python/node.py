@@ -81,6 +81,7 @@ class Server(Node):
         copy = self.copies.get(message.key)
         if copy and self.now < copy.ends:
             self.use(message.key)
+            self.remember(message.key, copy.row.version)
             reply.outcome = "hit"
             reply.row = copy.row
         elif not self.good_lease(message.key):
@@ -133,9 +134,12 @@ class Server(Node):
         if copy and copy.row.version < message.version:
             del self.copies[key]
             self.leases.pop(key, None)  # whoever loads it may have the old row
-        known = self.gone.get(key, (0, 0))[0]
-        self.gone[key] = (max(known, message.version), self.now + self.config.memory)
+        self.remember(key, message.version)
         self.send(sender, Invalidated(key=key, version=message.version))
+
+    def remember(self, key, version):
+        known = self.gone.get(key, (0, 0))[0]
+        self.gone[key] = (max(known, version), self.now + self.config.memory)
 
     def on_Sweep(self, timer):
         for key in [key for key, copy in self.copies.items() if copy.ends <= self.now]:
