@@ -184,7 +184,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
      .letter = check::any_letter},
     {.id = "cache.lost-invalidate",
      .story = "Rows live until they are told to be invalid, and the message is lost.",
-     .exposures = {{"CA-S5", "lost-invalidations", 1}, {"CA-S1", "lost-invalidations", 5}},
+     .exposures = {{"CA-S5", "lost-invalidations", 1}, {"CA-S1", "lost-invalidations", 7}},
      .rules = &no_ttl},
     {.id = "cache.no-negative",
      .story = "Only rows are remembered, so everybody who asks for one that is not there asks the "

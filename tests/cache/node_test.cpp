@@ -136,6 +136,31 @@ TEST_CASE("a cache that was out of the list begins empty, and one that has just 
   CHECK(bench.get("other", 2).outcome == Outcome::load);
 }
 
+TEST_CASE("a version that was served is remembered when its row has gone") {
+  CacheBench bench({.capacity = 1});
+  bench.fill("k", 2);
+  CHECK(bench.get("k").row.version == 2);
+  bench.fill("other", 1);
+  bench.fill("k", 1);
+  CHECK(bench.get("k").outcome == Outcome::load);
+}
+
+TEST_CASE("however long a load takes, no row is refreshed in the first half of its life") {
+  CacheBench bench({.ttl = 100ms});
+  const LeaseNumber lease = bench.get("k").lease;
+  bench.now += 190ms;
+  bench.deliver(a1, Fill{"k", {1, true}, lease});
+  const auto is_refreshed = [&] {
+    LeaseNumber given = 0;
+    for (int i = 0; i < 20; ++i) given |= bench.get("k").lease;
+    return given != 0;
+  };
+  bench.now += 39ms;
+  CHECK_FALSE(is_refreshed());
+  bench.now += 12ms;
+  CHECK(is_refreshed());
+}
+
 // --- An application ---
 
 TEST_CASE("one load serves all who want the row, and fills it in") {
@@ -187,6 +212,31 @@ TEST_CASE("a write goes to the database, then to the cache, and then the user he
   CHECK_FALSE(bench.sent<WriteReply>().has_value());
   bench.deliver(k1, Invalidated{"k", 9});
   CHECK(bench.sent<WriteReply>(c1)->version == 9);
+}
+
+TEST_CASE("a write that is asked for twice is done once, and answered again") {
+  ApplicationBench bench;
+  bench.deliver(c1, WriteRequest{1, "k", true});
+  const Call call = bench.sent<Store>(d1)->call;
+  bench.deliver(c1, WriteRequest{1, "k", true});
+  CHECK(bench.effects.empty());
+  bench.deliver(d1, Stored{call, "k", 9});
+  bench.deliver(k1, Invalidated{"k", 9});
+  bench.deliver(c1, WriteRequest{1, "k", true});
+  CHECK_FALSE(bench.sent<Store>().has_value());
+  CHECK(bench.sent<WriteReply>(c1)->version == 9);
+}
+
+TEST_CASE("a user finds its own write, though it joins a load from before") {
+  ApplicationBench bench;
+  bench.miss("k");
+  const Call load = bench.sent<Load>(d1)->call;
+  bench.deliver(c1, WriteRequest{2, "k", false});
+  bench.deliver(d1, Stored{bench.sent<Store>(d1)->call, "k", 2});
+  bench.deliver(k1, Invalidated{"k", 2});
+  bench.deliver(c1, ReadRequest{3, "k"});
+  bench.deliver(d1, Loaded{load, "k", {1, true}});
+  CHECK(bench.all_sent<ReadReply>(c1).back().row == Row{2, false});
 }
 
 TEST_CASE("without a cache everything goes to the database") {

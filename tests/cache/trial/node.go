@@ -284,7 +284,7 @@ func (s *Server) goodLeases(c *Context, key string) []lease {
 
 func (s *Server) grant(c *Context, key string) uint64 {
 	l := lease{s.nextNumber(), c.Now() + s.config.LeaseTime}
-	s.leases[key] = append(s.goodLeases(c, key), l)
+	s.leases[key] = []lease{l} // only the latest one counts
 	return l.number
 }
 
