@@ -234,7 +234,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
     {.id = "cache.set-on-write",
      .story = "Writers put the new row into the cache, and two of them come there in another order "
               "than to the database.",
-     .exposures = {{"CA-S2", "writers", 1}, {"CA-S1", "writers", 3}},
+     .exposures = {{"CA-S2", "writers", 1}, {"CA-S1", "writers", 3}, {"CA-S14", "few-writes", 1}},
      .rules = &takes_all_fills,
      .bend = &set_on_write,
      .decisions = 2},
