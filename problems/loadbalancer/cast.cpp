@@ -7,6 +7,7 @@
 #include "problems/loadbalancer/given/server.hpp"
 #include "problems/loadbalancer/parts.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -23,6 +24,7 @@ struct Play {
   Server server{};                    // each backend is like this one ...
   std::map<NodeId, Server> others{};  // ... but for these
   std::vector<NewList> lists{};
+  std::vector<std::uint64_t> first_turns{};  // of n1, n2, ...
 };
 
 Server& usual_backend(Play& play) {
@@ -41,6 +43,19 @@ void read_crowd(Play& play, Notation& rest) {
   Client client{};
   rest.read_rest(client);
   play.clients.insert(play.clients.end(), count, client);
+}
+
+void read_turns(Play& play, Notation& rest) {
+  do {
+    play.first_turns.push_back(rest.next<std::uint64_t>("turn"));
+  } while (rest.has_more());
+}
+
+BalancerConfig config_of(const Play& play, NodeId balancer) {
+  BalancerConfig config = play.config;
+  const std::size_t place = node_number(balancer) - 1;
+  if (place < play.first_turns.size()) config.first_turn = play.first_turns[place];
+  return config;
 }
 
 std::set<NodeId> backend_names(const std::vector<Backend>& list) {
@@ -68,12 +83,12 @@ Cast cast_of(const Implementation& players, unsigned nodes, const Play& play) {
   Cast cast;
   std::uint32_t number = 0;
   for (Client client : play.clients) {
-    for (const NodeId name : balancers) client.given.push_back({name, play.config});
+    for (const NodeId name : balancers) client.given.push_back({name, config_of(play, name)});
     client.number = ++number;
     client.stride = play.clients.size();
     cast.push_back({node_id('c', number), factory_of<BalancerProtocol>(std::move(client))});
   }
-  for (const NodeId name : balancers) cast.push_back({name, players(name, play.config)});
+  for (const NodeId name : balancers) cast.push_back({name, players(name, config_of(play, name))});
   std::set<NodeId> backends = backend_names(play.config.backends);
   for (const NewList& list : play.lists) backends.merge(backend_names(list.backends));
   if (backends.empty()) throw UsageError("nobody serves; add `balancer backends=[b1 b2 b3]`");
@@ -81,7 +96,8 @@ Cast cast_of(const Implementation& players, unsigned nodes, const Play& play) {
     cast.push_back({name, factory_of<BalancerProtocol>(backend_named(play, name))});
   }
   if (!play.lists.empty()) {
-    const Operator who{.balancers = balancers, .lists = play.lists};
+    Operator who{.balancers = balancers, .lists = {}};
+    for (const NewList& list : play.lists) who.lists.insert(who.lists.end(), list.times, list);
     cast.push_back({node_id('o', 1), factory_of<BalancerProtocol>(who)});
   }
   return cast;
@@ -106,6 +122,9 @@ const problem::Casting& casting() {
            "what n1, n2, ... are given, with their first list: backends=[b1 (b2 5)]. `down_after` "
            "and `up_after` count probes, `eject_after` failed calls",
            balancer),
+       word_read_by<Play, read_turns>("turns NUMBER...",
+                                      "a `first_turn` of its own for n1, n2, ...: turns 0 0 1",
+                                      ".turn:..1000000000000"),
        word<usual_backend>(
            "backends",
            "each of b1, b2, ... serves `workers` requests at once, in the time `service` (on "
@@ -123,8 +142,9 @@ const problem::Casting& casting() {
                                       "so many equal clients: crowd 8 moments=30", client),
        word<&Play::lists>(
            "operator",
-           "o1, `after` its line before: gives the balancers a new list; the story has the note",
-           ".weight:..100")},
+           "o1, `after` its line before: gives the balancers a new list, or the same so many "
+           "`times`; the story has the note",
+           ".weight:..100 .times:1..1000")},
       {.nodes = 1});
   return words;
 }

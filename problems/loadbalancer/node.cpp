@@ -24,8 +24,15 @@ void Balancer::handle(BalancerContext& context, NodeId from, const Request& mess
   call(context, message.request);
 }
 
-void Balancer::handle(BalancerContext& context, NodeId /*from*/, const CallReply& message) {
-  end_call(context, {message.request, message.attempt}, message.status);
+// An "ok" that comes after its time-out is good for the client; the call behind it runs to its end.
+void Balancer::handle(BalancerContext& context, NodeId from, const CallReply& message) {
+  const auto found = open.find(message.request);
+  if (found == open.end()) return;
+  Open& one = found->second;
+  const bool is_latest = message.attempt == one.tried.size() && from == one.tried.back();
+  if (is_latest) return end_call(context, {message.request, message.attempt}, message.status);
+  if (message.status != Status::ok || std::exchange(one.is_answered, true)) return;
+  context.send(one.client, Response{message.request, Status::ok});
 }
 
 void Balancer::handle(BalancerContext& context, const CallTimeout& timer) {
@@ -53,7 +60,8 @@ void Balancer::end_call(BalancerContext& context, const Call& ended, Status stat
   context.cancel_timer(CallTimeout{ended.request, ended.attempt});
   count_outcome(context, backend, status);
 
-  const bool is_done = status == Status::ok || ended.attempt >= config.attempts ||
+  const bool is_done = status == Status::ok || found->second.is_answered ||
+                       ended.attempt >= config.attempts ||
                        !rules->can_afford_retry(spending, config);
   if (is_done) return answer(context, ended.request, status);
   ++spending.retries;
@@ -62,7 +70,8 @@ void Balancer::end_call(BalancerContext& context, const Call& ended, Status stat
 }
 
 void Balancer::answer(BalancerContext& context, RequestNumber request, Status status) {
-  context.send(open.at(request).client, Response{request, status});
+  const Open& one = open.at(request);
+  if (!one.is_answered) context.send(one.client, Response{request, status});
   open.erase(request);
 }
 
@@ -177,13 +186,20 @@ std::vector<Listed> Balancer::listed() const {
   return list;
 }
 
+// One that was not tried; else any but the last; else that one.
 std::optional<NodeId> Balancer::pick(BalancerContext& context, std::span<const NodeId> tried) {
-  if (config.policy != Policy::round_robin) return pick_by_load(context, tried);
-  std::optional<NodeId> next = rules->take_turn(round, turn);
-  for (std::size_t i = 1; i < round.size() && next && !rules->is_worth_a_try(tried, *next); ++i) {
-    next = rules->take_turn(round, turn);
+  const std::optional<NodeId> next =
+      config.policy == Policy::round_robin ? pick_in_turns(tried) : pick_by_load(context, tried);
+  if (next || tried.empty()) return next;
+  return pick(context, tried.last(tried.size() > 1 ? 1 : 0));
+}
+
+std::optional<NodeId> Balancer::pick_in_turns(std::span<const NodeId> tried) {
+  for (std::size_t i = 0; i < round.size(); ++i) {
+    const std::optional<NodeId> next = rules->take_turn(round, turn);
+    if (!next || rules->is_worth_a_try(tried, *next)) return next;
   }
-  return next;
+  return std::nullopt;
 }
 
 std::optional<NodeId> Balancer::pick_by_load(BalancerContext& context,
@@ -202,9 +218,8 @@ std::optional<NodeId> Balancer::pick_by_load(BalancerContext& context,
         {.requests = config.policy == Policy::least_requests ? own : known.reported,
          .weight = one.weight * rules->warmth(context.now() - known.since, config.slow_start)});
   }
-  if (!names.empty()) return names[rules->less_busy(loads, context.random())];
-  if (tried.empty()) return std::nullopt;
-  return pick_by_load(context, {});  // all were tried: one of them may do it now
+  if (names.empty()) return std::nullopt;
+  return names[rules->less_busy(loads, context.random())];
 }
 
 }  // namespace dsys::loadbalancer

@@ -37,12 +37,13 @@ struct Known {
 DSYS_DESCRIBE(Known, weight, state, since, answered, answered_probes, failed_probes, reported,
               failed_calls, ejections)
 
-// A request without an answer. The last that was tried has it now.
+// A request with a call under way. The last that was tried has it now.
 struct Open {
   NodeId client{};
   std::vector<NodeId> tried;
+  bool is_answered = false;  // one that was tried before has served it, though late
 };
-DSYS_DESCRIBE(Open, client, tried)
+DSYS_DESCRIBE(Open, client, tried, is_answered)
 
 struct Balancer {
   // --- Given at the start ---
@@ -88,6 +89,7 @@ struct Balancer {
   // --- Who gets it? ---
   std::vector<Listed> listed() const;
   std::optional<NodeId> pick(BalancerContext& context, std::span<const NodeId> tried);
+  std::optional<NodeId> pick_in_turns(std::span<const NodeId> tried);
   std::optional<NodeId> pick_by_load(BalancerContext& context, std::span<const NodeId> tried) const;
 };
 DSYS_DESCRIBE(Balancer, config, rules, version, backends, round, turn, open, in_flight, probe,

@@ -89,9 +89,10 @@ struct Rules {
     return failed_calls >= eject_after;
   }
 
-  // When all fail it is not the backends' fault, and somebody must serve.
+  // When all fail it is not the backends' fault, and somebody must serve. Rounded up, or a short
+  // list could not get rid of a single one.
   DSYS_RULE(bool, may_eject, (std::size_t ejected, std::size_t backends, std::uint32_t percent)) {
-    return 100 * ejected < percent * backends;
+    return ejected == 0 || 100 * ejected < percent * backends;
   }
 
   // --- Retries ---

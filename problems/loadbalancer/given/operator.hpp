@@ -5,6 +5,7 @@
 #include "problems/loadbalancer/messages.hpp"
 
 #include <cstddef>
+#include <cstdint>
 #include <span>
 #include <string>
 #include <vector>
@@ -15,8 +16,9 @@ struct NewList {
   Duration after{};  // the one before
   std::vector<Backend> backends;
   std::string note;
+  std::uint32_t times = 1;  // so often, each time with a new version
 };
-DSYS_DESCRIBE(NewList, after, backends, note)
+DSYS_DESCRIBE(NewList, after, backends, note, times)
 
 // Tells each list again and again: whoever restarts knows only the one that it began with.
 struct Operator {

@@ -42,7 +42,7 @@ struct TheListCounts {
                          seen->weights.contains(event.peer) ? "has a weight of 0" : "is not");
     }
     const auto* const set = sent<BackendsSet>(event);
-    if (set == nullptr || set->version >= highest[event.node]) return std::nullopt;
+    if (set == nullptr || set->version == highest[event.node]) return std::nullopt;
     return fmt::format("{} goes by list {}, and has had list {}", event.node, set->version,
                        highest[event.node]);
   }
@@ -54,6 +54,11 @@ struct Attempt {
   NodeId backend{};
   Time since{};
   std::optional<Status> status{};  // that has come back
+  bool has_served = false;         // this very backend has said so
+
+  bool may_have_ended(const BalancerConfig& config, Time now) const {
+    return status || now - since >= config.call_timeout / clock_error;
+  }
 };
 
 // A request may arrive again. A balancer may then do it once more, or say what it has said before.
@@ -62,6 +67,9 @@ struct Asked {
   std::uint32_t answers = 0;
   std::optional<Status> told{};  // at last
   std::vector<Attempt> attempts{};
+  NodeId client{};
+  bool is_under_way = false;  // a backend was asked, and the client not answered since
+  bool was_served = false;    // ever
 };
 
 // The requests that a balancer has had, and what it has spent on retries.
@@ -83,20 +91,28 @@ struct Desks {
       ++desk.spending.requests;
       const bool is_new = ++desk.requests[request->request].arrivals == 1;
       desk.different += is_new ? 1 : 0;
+      desk.requests[request->request].client = event.peer;
     } else if (const auto* const call = sent<Call>(event)) {
       std::vector<Attempt>& attempts = desk.requests[call->request].attempts;
       desk.spending.retries += call->attempt > 1 ? 1 : 0;
       if (call->attempt == 1) attempts.clear();
       attempts.push_back({event.peer, event.time});
+      desk.requests[call->request].is_under_way = true;
     } else if (const auto* const reply = delivered<CallReply>(event)) {
-      std::vector<Attempt>& attempts = desk.requests[reply->request].attempts;
-      const bool is_known = reply->attempt > 0 && reply->attempt <= attempts.size();
-      if (is_known) attempts[reply->attempt - 1].status = reply->status;
+      note_reply(desk.requests[reply->request], event.peer, *reply);
     } else if (const auto* const response = sent<Response>(event)) {
       Asked& asked = desk.requests[response->request];
       ++asked.answers;
       asked.told = response->status;
+      asked.is_under_way = false;
     }
+  }
+  static void note_reply(Asked& asked, NodeId from, const CallReply& reply) {
+    if (reply.status == Status::ok) asked.was_served = true;
+    if (reply.attempt == 0 || reply.attempt > asked.attempts.size()) return;
+    Attempt& attempt = asked.attempts[reply.attempt - 1];
+    attempt.status = reply.status;
+    if (reply.status == Status::ok && from == attempt.backend) attempt.has_served = true;
   }
   const Asked& asked(NodeId balancer, RequestNumber request) const {
     return value_at(value_at(all, balancer).requests, request);
@@ -131,10 +147,16 @@ struct EachSent {
 
 struct RetriesAreBounded {
   static Reason judge(const Event& event, const Call& call, const Seen& seen, const Desks& desks) {
-    if (call.attempt == 1) return std::nullopt;
-    const auto& tried = desks.asked(event.node, call.request).attempts;
+    const Asked& asked = desks.asked(event.node, call.request);
+    if (call.attempt == 1 && !asked.is_under_way) return std::nullopt;
+    const auto& tried = asked.attempts;
     const std::string who = fmt::format("{} sends request {} again", event.node, call.request);
-    if (call.attempt != tried.size() + 1) {
+    if (call.attempt == 1) {
+      return fmt::format("{}, as attempt 1, while it is under way: {} has it", who,
+                         tried.back().backend);
+    }
+    if (asked.answers >= asked.arrivals) return fmt::format("{}, and has answered it", who);
+    if (tried.empty() || call.attempt != tried.size() + 1) {
       return fmt::format("{}, as attempt {} after {}", who, call.attempt, tried.size());
     }
     if (call.attempt > seen.config.attempts) {
@@ -144,33 +166,49 @@ struct RetriesAreBounded {
     const bool has_ended = last.status == Status::failed ||
                            event.time - last.since >= seen.config.call_timeout / clock_error;
     if (!has_ended) return fmt::format("{}, and {} is still at it", who, last.backend);
-    const bool was_tried = std::any_of(
-        tried.begin(), tried.end(), [&](const Attempt& one) { return one.backend == event.peer; });
-    const auto other = desks.untried(event.node, call.request);
-    if (was_tried && other) {
-      return fmt::format("{} to {}, which has failed; {} was not asked", who, event.peer, *other);
+    const auto other = std::find_if(seen.usable.begin(), seen.usable.end(),
+                                    [&](const auto& one) { return one.first != last.backend; });
+    if (event.peer == last.backend && other != seen.usable.end()) {
+      return fmt::format("{} to {}, which has just failed it; {} is available", who, event.peer,
+                         other->first);
     }
     const Spending& spent = value_at(desks.all, event.node).spending;
-    const std::uint64_t allowed =
-        seen.config.retry_percent * spent.requests / 100 + seen.config.retry_burst + 1;
-    if (spent.retries < allowed) return std::nullopt;
+    if (reference_rules.can_afford_retry(spent, seen.config)) return std::nullopt;
     return fmt::format("{}: {} retries for {} requests", who, spent.retries + 1, spent.requests);
   }
 };
 
 // --- LB-S9 ---
 
+// Why a client must not be told now that its request has come to nothing.
+Reason why_not_over(const Asked& asked, const BalancerConfig& config, Time now) {
+  if (!asked.is_under_way) return std::nullopt;
+  for (const Attempt& one : asked.attempts) {
+    if (one.has_served) return fmt::format("{} has served it", one.backend);
+  }
+  const Attempt& last = asked.attempts.back();
+  if (last.may_have_ended(config, now)) return std::nullopt;
+  return fmt::format("{} is still at it", last.backend);
+}
+
 struct RetriesAreMade {
   static Reason judge(const Event& event, const Response& response, const Seen& seen,
                       const Desks& desks) {
-    if (response.status != Status::failed) return std::nullopt;
+    if (response.status == Status::ok) return std::nullopt;
     const Asked& asked = desks.asked(event.node, response.request);
     if (asked.told == response.status) return std::nullopt;  // once more
     const std::size_t attempts = asked.attempts.size();
+    if (attempts > 1) {  // what one attempt comes to is for LB-S10
+      if (const Reason why = why_not_over(asked, seen.config, event.time)) {
+        return fmt::format("{} gives request {} up, and {}", event.node, response.request, *why);
+      }
+    }
+    if (response.status != Status::failed) return std::nullopt;
     const Desk& desk = value_at(desks.all, event.node);
-    const bool is_affordable =
-        100 * (desk.spending.retries + 1) <
-        seen.config.retry_percent * desk.different + std::uint64_t{100} * seen.config.retry_burst;
+    const std::uint64_t next = desk.spending.retries + 1;
+    const bool is_affordable =  // a sum of fractions may fall just short of a whole retry
+        next <= seen.config.retry_burst ||
+        100 * (next - seen.config.retry_burst) < seen.config.retry_percent * desk.different;
     const auto other = desks.untried(event.node, response.request);
     if (attempts >= seen.config.attempts || !is_affordable || !other) return std::nullopt;
     return fmt::format("{} gives request {} up after {} of {} attempts, and {} was not asked",
@@ -189,17 +227,22 @@ struct AnswersAreTrue {
           "{} answers request {} {}", event.node, response.request,
           asked.arrivals == 0 ? "that nobody has sent it" : "again, and nobody has asked again");
     }
+    if (event.peer != asked.client) {
+      return fmt::format("{} answers request {} to {}; it is of {}", event.node, response.request,
+                         event.peer, asked.client);
+    }
     if (asked.told == response.status) return std::nullopt;  // once more
     const std::vector<Attempt>& attempts = asked.attempts;
-    const bool is_served = std::any_of(attempts.begin(), attempts.end(),
-                                       [](const Attempt& one) { return one.status == Status::ok; });
     const auto complaint = [&](const std::string& what) {
       return fmt::format("{} tells {} that request {} {}", event.node, event.peer, response.request,
                          what);
     };
     if (response.status == Status::ok) {
-      return is_served ? Reason{} : complaint("is served, and no backend has said so");
+      return asked.was_served ? Reason{} : complaint("is served, and no backend has said so");
     }
+    const Reason why =
+        attempts.size() == 1 ? why_not_over(asked, seen.config, event.time) : Reason{};
+    if (why) return complaint("has come to nothing, and " + *why);
     if (response.status == Status::unavailable) {
       const bool has_one = !seen.usable.empty() && seen.offered.empty();
       return has_one ? complaint(fmt::format("finds no backend, and there is {}",
@@ -207,7 +250,7 @@ struct AnswersAreTrue {
                      : Reason{};
     }
     if (attempts.empty()) return complaint("has failed, and has asked no backend");
-    return attempts.back().status == Status::ok
+    return attempts.back().has_served
                ? complaint(fmt::format("has failed, and {} has served it", attempts.back().backend))
                : Reason{};
   }
@@ -220,10 +263,18 @@ struct RequestsAreAnswered {
   const Balancers& balancers;
   std::map<std::pair<NodeId, RequestNumber>, Time> open;  // and its latest call
   std::set<std::pair<NodeId, RequestNumber>> answered;
-  Time nothing_before{};  // no request can be overdue until then
+  std::map<NodeId, std::pair<ListVersion, Time>> lists;  // the first that has had no answer
+  Time nothing_before{};                                 // nothing can be overdue until then
+  Time latest{};
 
   Reason observe(const Event& event) {
+    latest = event.time;
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
+    if (check::is_crash(event) || sent<BackendsSet>(event) != nullptr) lists.erase(event.node);
+    if (const auto* const list = delivered<SetBackends>(event)) {
+      if (balancers.find(event.node) != nullptr)
+        lists.try_emplace(event.node, list->version, latest);
+    }
     if (check::is_crash(event)) {
       std::erase_if(open, [&](const auto& one) { return one.first.first == event.node; });
       std::erase_if(answered, [&](const auto& one) { return one.first == event.node; });
@@ -243,14 +294,35 @@ struct RequestsAreAnswered {
   }
   Reason finish(const check::Ending& ending) { return judge(ending.time); }
 
+  // Nothing is owed while a call has its time.
+  Duration waits_for() const {
+    Duration longest{};
+    for (const auto& [key, since] : open) {
+      if (latest - since <= balancers.find(key.first)->config.call_timeout) continue;
+      longest = std::max(longest, due_of(key.first, since) - calm.since());
+    }
+    for (const auto& [balancer, list] : lists) {
+      longest = std::max(longest, due_of(balancer, list.second) - calm.since());
+    }
+    return longest;
+  }
+  Time due_of(NodeId balancer, Time since) const {
+    const Duration timeout = balancers.find(balancer)->config.call_timeout;
+    return std::max(since, calm.since()) + clock_error * timeout + grace;
+  }
+
   Reason judge(Time now) {
-    constexpr Duration grace = 50ms;
     if (now <= nothing_before || !calm.all_connected()) return std::nullopt;
     nothing_before = now + grace;
+    for (const auto& [balancer, list] : lists) {
+      const Time due = due_of(balancer, list.second);
+      nothing_before = std::min(nothing_before, due);
+      if (now <= due) continue;
+      return fmt::format("{} has not answered list {}, which came at {}", balancer, list.first,
+                         to_string(list.second));
+    }
     for (const auto& [key, since] : open) {
-      const BalancerConfig& config = balancers.find(key.first)->config;
-      const Duration allowed = clock_error * config.call_timeout + grace;
-      const Time due = std::max(since, calm.since()) + allowed;
+      const Time due = due_of(key.first, since);
       nothing_before = std::min(nothing_before, due);
       if (now <= due) continue;
       return fmt::format("{} has done nothing for request {} since {}, and has not answered it",
@@ -295,13 +367,15 @@ std::vector<Property> answer_properties() {
            "Google SRE book, chapter 21"}),
       check::always<EachSent<Response, RetriesAreMade>>(
           {"LB-S9", "Masked failures",
-           "A client hears of a failure only when no other backend may be asked.",
+           "A client hears of a failure only when all calls have failed, and no other backend may "
+           "be asked.",
            "Google SRE book, chapter 21"}),
       check::always<EachSent<Response, AnswersAreTrue>>(
           {"LB-S10", "Honest answers", "A client is told what has become of its request.",
            "exercise"}),
       check::eventually<RequestsAreAnswered>(
-          {"LB-L3", "An answer", "Each request is answered, whatever becomes of its calls.",
+          {"LB-L3", "An answer",
+           "Each list is answered, and each request, whatever becomes of its calls.",
            "Google SRE book, chapter 21"}),
       check::sometimes<ClientIsTold<Status::ok>>("LB-W1", "requests are served",
                                                  "A client has a good answer."),

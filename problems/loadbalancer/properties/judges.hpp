@@ -4,6 +4,8 @@
 #include "common/check/judging.hpp"
 #include "problems/loadbalancer/parts.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -25,12 +27,27 @@ using check::value_at;
 
 std::vector<Property> rotation_properties();
 std::vector<Property> health_properties();
+std::vector<Property> mark_properties();
 std::vector<Property> load_properties();
 std::vector<Property> answer_properties();
 
 // A balancer's clock may run half as fast or twice as fast: a time that it measures is between half
 // and double of what it should be.
 constexpr int clock_error = 2;
+
+// For a balancer that looks only now and then what is due.
+constexpr Duration grace = 50ms;
+
+using CallId = std::pair<RequestNumber, std::uint32_t>;  // with the attempt
+
+struct OpenCall {
+  Time since{};
+  bool is_needless = false;  // an earlier one has served its request: a balancer may forget it
+};
+
+// A client has this answer: marks which of these calls it makes needless.
+void note_needless(std::map<CallId, OpenCall>& calls, const Response& response,
+                   const BalancerConfig& config, Time now);
 
 // The first call for a request: a pick. Those behind it are retries.
 inline const Call* picked(const Event& event) {
@@ -47,37 +64,33 @@ inline bool is_undisturbed(const check::Calm& calm) {
 struct Seen {
   BalancerConfig config;
   ListVersion version = 0;
-  std::map<NodeId, std::uint32_t> weights;              // of the list that it goes by
+  std::vector<Backend> list;                            // that it goes by
+  std::map<NodeId, std::uint32_t> weights;              // of these
   std::map<ListVersion, std::vector<Backend>> offered;  // that it was sent, and has not confirmed
   std::map<NodeId, State> out;                          // what it has taken out
-  std::map<NodeId, std::uint32_t> usable;               // who may be picked, with its weight
-  std::uint64_t changes = 0;  // grows when others may be picked than before
-  Time marked_at{};           // when it has taken out or back the latest
+  std::map<NodeId, Time> joined;                        // when each began to have a weight
+  std::map<NodeId, bool> left;     // who has ever left the list, and whether it was out then
+  std::map<NodeId, Time> doubted;  // of those who is back, until it shows whether it is still out
+  Time marked_at{};                // when it has taken out or back the latest
 
-  void take(const std::vector<Backend>& list) {
-    weights.clear();
-    for (const Backend& one : list) weights[one.name] = one.weight;
-    std::erase_if(out, [&](const auto& one) { return !weights.contains(one.first); });
-    note_change();
-  }
-  bool is_in_list(NodeId backend) const {
-    const auto found = weights.find(backend);
-    return found != weights.end() && found->second > 0;
-  }
-  std::size_t ejected() const {
-    return static_cast<std::size_t>(std::count_if(
-        out.begin(), out.end(), [](const auto& one) { return one.second == State::ejected; }));
-  }
-  // With too few that are available, health is ignored.
-  bool is_panic() const {
-    return 100 * (weights.size() - out.size()) < config.panic_percent * weights.size();
-  }
-  void note_change() {
-    ++changes;
-    usable.clear();
-    for (const auto& [name, weight] : weights) {
-      if (weight > 0 && (is_panic() || !out.contains(name))) usable[name] = weight;
-    }
+  // What follows from that.
+  std::map<NodeId, std::uint32_t> usable;  // who surely may be picked, with its weight
+  bool is_clear = true;                    // nobody else may
+  bool is_panic = false;                   // too few are available, however they are counted
+  bool may_panic = false;                  // by some way to count
+  std::uint64_t changes = 0;               // grows when the list or a mark changes
+
+  void take(const std::vector<Backend>& next, Time now);
+  void note_mark(const Marked& marked, Time now);
+  void note_change();
+
+  bool is_in_list(NodeId backend) const;
+  std::size_t with_weight() const;
+  std::size_t ejected() const;
+  std::size_t cap_among(std::size_t backends) const;
+  std::string shortage() const {
+    return fmt::format("{} of {} are available; below {}% all are used",
+                       weights.size() - out.size(), weights.size(), config.panic_percent);
   }
   bool goes_in_turns() const { return config.policy == Policy::round_robin; }
 };
@@ -96,39 +109,7 @@ struct Balancers {
     const auto found = all.find(balancer);
     return found == all.end() ? nullptr : &found->second;
   }
-  void observe(const Event& event) {
-    if (const auto* const given = output_of<Given>(event)) {
-      Seen& seen = all.try_emplace(given->balancer).first->second;
-      seen.config = given->config;
-      seen.take(given->config.backends);
-      return;
-    }
-    const auto found = all.find(event.node);
-    if (found == all.end()) return;
-    Seen& seen = found->second;
-    if (event.kind == EventKind::restart) {  // it knows what it knew at its first start
-      seen.version = 0;
-      seen.offered.clear();
-      seen.out.clear();
-      seen.take(seen.config.backends);
-    } else if (const auto* const list = delivered<SetBackends>(event)) {
-      if (list->version > seen.version) seen.offered[list->version] = list->backends;
-    } else if (const auto* const set = sent<BackendsSet>(event)) {
-      const auto offer = seen.offered.find(set->version);
-      if (offer == seen.offered.end()) return;
-      seen.version = set->version;
-      seen.take(offer->second);
-      seen.offered.erase(seen.offered.begin(), std::next(offer));
-    } else if (const auto* const marked = output_of<Marked>(event)) {
-      seen.marked_at = event.time;
-      if (marked->state == State::available) {
-        seen.out.erase(marked->backend);
-      } else if (seen.weights.contains(marked->backend)) {
-        seen.out[marked->backend] = marked->state;
-      }
-      seen.note_change();
-    }
-  }
+  void observe(const Event& event);
 };
 
 }  // namespace dsys::loadbalancer

@@ -19,15 +19,18 @@ namespace {
 
 // The calls of each balancer to each backend that have not ended, as far as that can be seen.
 struct OpenCalls {
-  using CallId = std::pair<RequestNumber, std::uint32_t>;
-  std::map<NodeId, std::map<NodeId, std::map<CallId, Time>>> all;
+  const Balancers& balancers;
+  std::map<NodeId, std::map<NodeId, std::map<CallId, OpenCall>>> all;
 
   void observe(const Event& event) {
     if (check::is_crash(event)) all.erase(event.node);
     if (const auto* const call = sent<Call>(event)) {
-      all[event.node][event.peer][{call->request, call->attempt}] = event.time;
+      all[event.node][event.peer][{call->request, call->attempt}] = {event.time};
     } else if (const auto* const reply = delivered<CallReply>(event)) {
       all[event.node][event.peer].erase({reply->request, reply->attempt});
+    } else if (const auto* const response = sent<Response>(event)) {
+      const BalancerConfig& config = value_at(balancers.all, event.node).config;
+      for (auto& one : all[event.node]) note_needless(one.second, *response, config, event.time);
     } else if (event.kind == EventKind::timer) {
       const auto* const timeout = event.timer->as<CallTimeout>();
       if (timeout == nullptr) return;
@@ -64,20 +67,19 @@ struct TheBusiestIsSpared {
     const Seen* const seen = call == nullptr ? nullptr : balancers.find(event.node);
     if (seen == nullptr || seen->goes_in_turns()) return std::nullopt;
     const bool is_by_calls = seen->config.policy == Policy::least_requests;
-    const Time changed = changes[event.node].second;
-    const bool are_all_warm =
-        changed == Time{} || event.time - changed > clock_error * seen->config.slow_start;
     const auto& usable = seen->usable;
-    const bool is_clear = are_all_warm && usable.size() >= 3 && usable.contains(event.peer) &&
-                          (is_by_calls || is_undisturbed(calm));
-    if (!is_clear) return std::nullopt;
+    const bool is_clear = seen->is_clear && usable.contains(event.peer) &&
+                          are_all_warm(event, *seen) && (is_by_calls || is_undisturbed(calm));
+    // Of two, all balancers would spare the same one: by old news they need not.
+    if (!is_clear || usable.size() < (is_by_calls ? 2U : 3U)) return std::nullopt;
     // In doubt the one that is picked has less to do, and the others have more.
     const auto load_of = [&](NodeId backend, std::uint32_t weight) -> Load {
       if (!is_by_calls) return {reported[{event.node, backend}], weight};
       const Duration sure = seen->config.call_timeout / clock_error;
       const auto& open = value_at(value_at(calls.all, event.node), backend);
       const auto count = std::count_if(open.begin(), open.end(), [&](const auto& one) {
-        return backend != event.peer || event.time - one.second < sure;
+        const bool is_sure = event.time - one.second.since < sure && !one.second.is_needless;
+        return backend != event.peer || is_sure;
       });
       return {static_cast<std::uint32_t>(count), weight};
     };
@@ -89,6 +91,13 @@ struct TheBusiestIsSpared {
         "{} gives request {} to {}, which has {}; all others have fewer for their "
         "weight",
         event.node, call->request, event.peer, own.requests);
+  }
+  // Two that are both cold may have to share alike.
+  bool are_all_warm(const Event& event, const Seen& seen) const {
+    const Time changed = value_at(changes, event.node).second;
+    const Duration cold = seen.config.slow_start;
+    if (changed == Time{} && seen.usable.size() >= 3) return true;
+    return event.time - changed > std::max(clock_error * cold, cold + seen.config.probe_interval);
   }
 };
 
@@ -149,13 +158,21 @@ struct NewcomersWarmUp {
     Time since{};
     double picks = 0;
     double own = 0;
+    double share = 0;  // of these picks, if all had the same
   };
   const check::Calm& calm;
   const Balancers& balancers;
   std::map<std::pair<NodeId, NodeId>, Start> young;
   std::map<NodeId, std::uint32_t> known;  // usable before this event
 
-  void observe_before(const Event& event) { known = value_at(balancers.all, event.node).usable; }
+  // One that only gets a weight again need not be cold.
+  void observe_before(const Event& event) {
+    const Seen& seen = value_at(balancers.all, event.node);
+    known = seen.usable;
+    for (const auto& [name, weight] : seen.weights) {
+      if (weight == 0) known[name] = 0;
+    }
+  }
 
   Reason observe(const Event& event) {
     const Seen* const seen = balancers.find(event.node);
@@ -170,14 +187,15 @@ struct NewcomersWarmUp {
   Reason judge(const Event& event, const Seen& seen) {
     const auto all = static_cast<double>(seen.usable.size());
     for (auto& [pair, start] : young) {
-      constexpr double enough = 100;  // before that a few are many
       const bool is_over = event.time - start.since > seen.config.slow_start / clock_error;
       if (pair.first != event.node || is_over || !is_undisturbed(calm)) continue;
       start.picks += 1;
       start.own += pair.second == event.peer ? 1 : 0;
-      if (start.picks < enough) continue;
-      const double allowed = 1.5 * start.picks / all;
-      if (start.own <= allowed + std::sqrt(allowed)) continue;  // chance is not to blame
+      start.share += 1 / all;
+      if (start.picks < 100 * std::max(all, 3.0) / 3) continue;  // before that a few are many
+      // Chance is not to blame; the more backends there are, the more room it has.
+      const double allowed = 1.5 * start.share;
+      if (start.own <= allowed + std::clamp(all - 2, 1.0, 2.5) * std::sqrt(allowed)) continue;
       return fmt::format("{} is new since {}, and has had {} of {} requests", pair.second,
                          to_string(start.since), start.own, start.picks);
     }
@@ -207,11 +225,6 @@ std::vector<Property> load_properties() {
            "A backend that is new, or back, gets its share and half of it at most, until it is "
            "warm.",
            "Envoy, slow start mode"})};
-}
-
-std::vector<Property> properties() {
-  return check::in_order(
-      {rotation_properties(), answer_properties(), health_properties(), load_properties()});
 }
 
 }  // namespace dsys::loadbalancer

@@ -1,9 +1,10 @@
-// LB-S1, LB-S2, LB-S4 and LB-S8: what turns are worth.
+// LB-S1, LB-S2, LB-S4, LB-S8 and LB-S11: what turns are worth.
 #include "problems/loadbalancer/properties/judges.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -72,7 +73,7 @@ struct EachPick {
       row.stretch.note_retry(*seen);
       return std::nullopt;
     }
-    if (!row.stretch.take(*seen)) return std::nullopt;
+    if (!row.stretch.take(*seen) || !seen->is_clear) return std::nullopt;
     if (std::exchange(row.stretch.begins, false)) row.state = State{};
     return row.state.judge(event, *call, *seen, row.stretch);
   }
@@ -173,6 +174,33 @@ struct CountsStayEven {
   }
 };
 
+// --- LB-S11 ---
+
+// Who has the turn of a number is the program's choice; but the same in each copy of it.
+struct TurnsHaveNumbers {
+  static constexpr std::array heeds{EventKind::send};
+  const Balancers& balancers;
+  std::map<NodeId, NodeId> first_picks;
+
+  Reason observe(const Event& event) {
+    const Seen* const seen = picked(event) == nullptr ? nullptr : balancers.find(event.node);
+    if (seen == nullptr || !seen->goes_in_turns() || !seen->config.first_turn) return std::nullopt;
+    const bool is_as_given =
+        seen->changes == 1 && !seen->usable.empty() && are_equal(seen->weights);
+    if (!is_as_given || !first_picks.emplace(event.node, event.peer).second) return std::nullopt;
+    const std::uint64_t round = seen->usable.size();
+    for (const auto& [other, backend] : first_picks) {
+      const std::uint64_t turn = balancers.find(other)->config.first_turn.value_or(0);
+      const bool is_same_turn = turn % round == *seen->config.first_turn % round;
+      if (is_same_turn == (backend == event.peer)) continue;
+      return fmt::format("of {} backends, {} begins with turn {} at {}, and {} with turn {} at {}",
+                         round, other, turn, backend, event.node, *seen->config.first_turn,
+                         event.peer);
+    }
+    return std::nullopt;
+  }
+};
+
 }  // namespace
 
 std::vector<Property> rotation_properties() {
@@ -192,7 +220,12 @@ std::vector<Property> rotation_properties() {
           check::always<EachPick<PicksAreSpreadOut>>(
               {"LB-S8", "Smoothness",
                "At no time a backend is two requests or more away from its share.",
-               "nginx, smooth weighted round robin"})};
+               "nginx, smooth weighted round robin"}),
+          check::always<TurnsHaveNumbers>(
+              {"LB-S11", "The first turn",
+               "Balancers that are given the same first turn begin with the same backend, and with "
+               "another turn of the round at another.",
+               "exercise"})};
 }
 
 }  // namespace dsys::loadbalancer

@@ -108,7 +108,11 @@ void Balancer::call(Context& context, RequestNumber request) {
   std::copy_if(names.begin(), names.end(), std::back_inserter(fresh), [&](const Name& name) {
     return std::count(one.tried.begin(), one.tried.end(), name) == 0;
   });
-  if (!fresh.empty()) names = fresh;
+  if (!fresh.empty()) {
+    names = fresh;
+  } else if (names.size() > 1) {
+    names.erase(std::remove(names.begin(), names.end(), one.tried.back()), names.end());
+  }
   const Name picked = config.policy == Policy::round_robin      ? take_turn(names)
                       : config.policy == Policy::least_requests ? least_busy(context, names)
                                                                 : better_of_two(context, names);
@@ -121,8 +125,12 @@ void Balancer::call(Context& context, RequestNumber request) {
 
 void Balancer::handle(Context& context, const Name& /*from*/, const CallReply& message) {
   const auto found = open.find(message.request);
-  if (found == open.end() || found->second.tried.size() != message.attempt) return;
-  end_call(context, message.request, message.status);
+  if (found == open.end()) return;
+  if (found->second.tried.size() == message.attempt) {
+    end_call(context, message.request, message.status);
+  } else if (message.status == Status::ok) {  // late, but good: the call behind it is forgotten
+    answer(context, message.request, Status::ok);
+  }
 }
 
 // A timer that was never cancelled: has this call really had its time?
@@ -211,7 +219,7 @@ void Balancer::count_failure(Context& context, const Name& name) {
   ++known.failed_calls;
   std::size_t ejected = 0;
   for (const auto& one : backends) ejected += one.second.state == State::ejected ? 1 : 0;
-  const bool may_eject = 100 * ejected < config.ejected_percent * backends.size();
+  const bool may_eject = ejected == 0 || 100 * ejected < config.ejected_percent * backends.size();
   if (known.state != State::available || known.failed_calls < config.eject_after || !may_eject) {
     return;
   }
@@ -291,7 +299,8 @@ Name Balancer::better_of_two(Context& context, const std::vector<Name>& names) c
 double Balancer::load(const Name& name, std::uint32_t count, Duration now) const {
   const Known& known = backends.at(name);
   const auto age = static_cast<double>((now - known.since).count());
-  const double warmth = std::clamp(age / static_cast<double>(config.slow_start.count()), 0.1, 1.0);
+  const auto cold = static_cast<double>(config.slow_start.count());
+  const double warmth = age >= cold ? 1 : std::max(age / cold, 0.1);
   return (count + 1) / (known.weight * warmth);
 }
 

@@ -4,6 +4,8 @@ It has no disk. What must hold: a call counts as in flight from the pick to its 
 once, by an answer, an error or a time-out.
 """
 
+from collections import Counter
+
 from dsys import Node, run
 from messages import *
 
@@ -21,15 +23,15 @@ class Known:
         self.failed_calls = 0
         self.ejections = 0
         self.reported = 0         # requests that it had at its latest probe
-        self.in_flight = 0
 
 
 class Open:
-    """A request without an answer. The last backend that was tried has it now."""
+    """A request with a call under way. The last backend that was tried has it now."""
 
     def __init__(self, client):
         self.client = client
         self.tried = []
+        self.is_answered = False  # one that was tried before has served it, though late
 
 
 class Balancer(Node):
@@ -39,6 +41,7 @@ class Balancer(Node):
         self.backends = {}
         self.credit = {}  # of each backend, for the next turn
         self.open = {}
+        self.in_flight = Counter()  # calls; also of a backend that has left the list
         self.probe = 0
         self.requests = 0
         self.retries = 0
@@ -69,13 +72,17 @@ class Balancer(Node):
         if name is None:
             return self.answer(request, "unavailable")
         tried.append(name)
-        self.backends[name].in_flight += 1
+        self.in_flight[name] += 1
         call = {"request": request, "attempt": len(tried)}
         self.send(name, Call(**call))
         self.set_timer(CallTimeout(**call), self.config.call_timeout)
 
     def on_CallReply(self, sender, message):
         self.end_call(message, message.status)
+        one = self.open.get(message.request)
+        if one is not None and message.status == "ok" and not one.is_answered:
+            one.is_answered = True  # the call that is under way runs to its end
+            self.send(one.client, Response(request=message.request, status="ok"))
 
     def on_CallTimeout(self, timer):
         self.end_call(timer, "failed")
@@ -85,11 +92,11 @@ class Balancer(Node):
         if one is None or len(one.tried) != call.attempt:
             return  # it had ended before
         self.cancel_timer(CallTimeout(request=call.request, attempt=call.attempt))
+        self.in_flight[one.tried[-1]] -= 1
         known = self.backends.get(one.tried[-1])
         if known is not None:
-            known.in_flight = max(0, known.in_flight - 1)  # it may have left and come back
             self.count_outcome(one.tried[-1], known, status)
-        if status == "ok":
+        if status == "ok" or one.is_answered:
             return self.answer(call.request, "ok")
         budget = self.config.retry_percent * self.requests + 100 * self.config.retry_burst
         if call.attempt >= self.config.attempts or 100 * self.retries >= budget:
@@ -98,7 +105,9 @@ class Balancer(Node):
         self.call(call.request)
 
     def answer(self, request, status):
-        self.send(self.open.pop(request).client, Response(request=request, status=status))
+        one = self.open.pop(request)
+        if not one.is_answered:
+            self.send(one.client, Response(request=request, status=status))
 
     # --- The list ---
 
@@ -109,13 +118,17 @@ class Balancer(Node):
         self.send(sender, BackendsSet(version=self.version))
 
     def adopt(self, backends):
-        before = self.backends
+        before, weights = self.backends, self.weights()
         self.backends = {}
         for one in backends:
             known = before.get(one.name) or Known(one.weight, self.now, self.probe)
             known.weight = one.weight
             self.backends[one.name] = known
-        self.credit = {}
+        if self.weights() != weights:  # else the turns go on
+            self.credit = {}
+
+    def weights(self):
+        return {name: known.weight for name, known in self.backends.items()}
 
     # --- Health ---
 
@@ -150,8 +163,9 @@ class Balancer(Node):
             return
         known.failed_calls += 1
         ejected = sum(one.state == "ejected" for one in self.backends.values())
-        if (known.state == "available" and known.failed_calls >= self.config.eject_after
-                and 100 * ejected < self.config.ejected_percent * len(self.backends)):
+        has_room = ejected == 0 or 100 * ejected < self.config.ejected_percent * len(self.backends)
+        is_outlier = known.failed_calls >= self.config.eject_after
+        if known.state == "available" and is_outlier and has_room:
             known.ejections += 1
             self.mark(name, "ejected")
             self.set_timer(EjectionEnd(backend=name), self.config.ejection_time * known.ejections)
@@ -183,14 +197,15 @@ class Balancer(Node):
         usable = self.usable()
         if not usable:
             return None
-        fresh = {name: known for name, known in usable.items() if name not in tried} or usable
+        fresh = ([name for name in usable if name not in tried]
+                 or [name for name in usable if name != tried[-1]] or list(usable))
         if self.config.policy == "round_robin":
             name = self.take_turn(usable)
             while name not in fresh:
                 name = self.take_turn(usable)
             return name
-        two = self.random.sample(list(fresh), min(2, len(fresh)))
-        return min(two, key=lambda name: self.load(fresh[name]))
+        two = self.random.sample(fresh, min(2, len(fresh)))
+        return min(two, key=self.load)
 
     def take_turn(self, usable):
         """Each has its weight in credit; the richest is picked, and pays for all."""
@@ -200,10 +215,12 @@ class Balancer(Node):
         self.credit[richest] -= sum(known.weight for known in usable.values())
         return richest
 
-    def load(self, known):
+    def load(self, name):
+        known = self.backends[name]
         by_calls = self.config.policy == "least_requests"
-        requests = known.in_flight if by_calls else known.reported
-        warmth = min(1, max(0.1, (self.now - known.since) / self.config.slow_start))
+        requests = self.in_flight[name] if by_calls else known.reported
+        age = self.now - known.since
+        warmth = 1 if age >= self.config.slow_start else max(0.1, age / self.config.slow_start)
         return (requests + 1) / (known.weight * warmth)
 
 
