@@ -71,6 +71,38 @@ TEST_CASE("a call that fails, or takes too long, goes to another backend") {
   for (const auto& [name, calls] : bench.node.in_flight) CHECK(calls == 0);
 }
 
+TEST_CASE("a success after its time-out is passed on, and the call behind it runs to its end") {
+  BalancerBench bench(three_backends());
+  bench.deliver(c1, Request{1});
+  bench.expire(CallTimeout{1, 1});
+  bench.deliver(b1, CallReply{1, 1, Status::ok});
+  CHECK(bench.told() == Status::ok);
+  CHECK(bench.node.in_flight[b2] == 1);
+  bench.deliver(b2, CallReply{1, 2, Status::failed});
+  CHECK_FALSE(bench.told().has_value());
+  CHECK(bench.called() == NodeId{});
+  CHECK(bench.node.in_flight[b2] == 0);
+}
+
+TEST_CASE("of two backends the third attempt does not go to the one that has just failed") {
+  for (const Policy policy : {Policy::round_robin, Policy::least_requests}) {
+    BalancerBench bench({.policy = policy, .backends = {{b1, 1}, {b2, 1}}, .first_turn = 0});
+    bench.deliver(c1, Request{1});
+    const NodeId first = bench.called();
+    bench.deliver(first, CallReply{1, 1, Status::failed});
+    const NodeId second = bench.called();
+    bench.node.turn = 1;               // it is the turn of the second,
+    bench.node.in_flight[first] += 5;  // and that one has less to do
+    bench.deliver(second, CallReply{1, 2, Status::failed});
+    CHECK(bench.called() == first);
+  }
+}
+
+TEST_CASE("one backend may be ejected, however small the percentage is") {
+  CHECK(reference_rules.may_eject(0, 3, 0));
+  CHECK_FALSE(reference_rules.may_eject(1, 3, 0));
+}
+
 TEST_CASE("three probes without an answer take a backend out, and two answers bring it back") {
   BalancerBench bench(three_backends());
   const auto probe = [&](bool b2_answers) {
