@@ -264,6 +264,23 @@ TEST_CASE("LB-L3 wants an answer to each list") {
   CHECK(court.ends(3s));
 }
 
+TEST_CASE("LB-L2 and LB-L3 are not judged by a run that ends while something is owed") {
+  const auto outcome = [](std::string_view id, std::string_view flaw, std::string_view scenario,
+                          Duration length) {
+    check::RunOptions options;
+    options.length = length;
+    const auto result = problem().run(
+        scenario_named(problem(), scenario), find_flaw(problem(), flaw)->implementation,
+        problem::properties_named(problem().properties, {id}), options);
+    return result.verdicts.front().outcome;
+  };
+  using Judged = check::Verdict::Outcome;
+  CHECK(outcome("LB-L2", "lb.no-return", "crash", 3500ms) == Judged::not_judged);
+  CHECK(outcome("LB-L2", "lb.no-return", "crash", 4s) == Judged::broken);
+  CHECK(outcome("LB-L3", "lb.leak-inflight", "silence", 700ms) == Judged::not_judged);
+  CHECK(outcome("LB-L3", "lb.leak-inflight", "silence", 1s) == Judged::broken);
+}
+
 TEST_CASE("LB-Q5 keeps a newcomer cold when the next one joins") {
   for (const int every : {4, 2}) {
     BalancerConfig config = equal(3);

@@ -90,7 +90,9 @@ void Pulses::observe(const Event& event) {
 
 void Pulses::note_call(const Event& event, const Call& call, const Seen& seen) {
   for (const auto& one : seen.usable) all.try_emplace({event.node, one.first});  // all of them wait
-  for_each_of(event.node, [](NodeId /*backend*/, Pulse& other) { ++other.calls.waits; });
+  if (call.attempt == 1) {  // a retry passes over those that it has tried
+    for_each_of(event.node, [](NodeId /*backend*/, Pulse& other) { ++other.calls.waits; });
+  }
   Calls& calls = all[{event.node, event.peer}].calls;
   calls.open[{call.request, call.attempt}] = {event.time};
   calls.waits = 0;
