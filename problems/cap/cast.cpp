@@ -32,7 +32,9 @@ void check_wish(const Wish& wish, Mode mode) {
 
 Cast cast_of(const Implementation& players, unsigned nodes, const Play& play) {
   const unsigned copies = std::min(play.store.copies.value_or(nodes), nodes);
-  const StoreConfig config{.mode = play.store.mode, .replicas = node_ids('n', copies)};
+  const StoreConfig config{.mode = play.store.mode,
+                           .replicas = node_ids('n', copies),
+                           .answer_within = play.store.answer_within};
   Cast cast;
   for (const NodeId name : node_ids('n', nodes)) cast.push_back({name, players(name, config)});
   std::uint32_t number = 0;
@@ -50,7 +52,7 @@ const problem::Casting& casting() {
   static const problem::Casting words = problem::casting_of(
       cast_of,
       {word<&Play::store>("store", "what n1, n2, ... promise, and how many of them keep copies",
-                          "mode copies:1..25"),
+                          "mode copies:1..25 answer_within:500ms..1s"),
        word<&Play::clients>("client",
                             "c1, then c2, ...: asks for one wish after the other, each not before "
                             "its time `from`; if it `tells`, the story has them",

@@ -13,8 +13,9 @@ namespace dsys::cap {
 struct StorePlan {
   Mode mode{};
   std::optional<unsigned> copies{};  // only the first nodes keep copies; none: all
+  Duration answer_within = 1s;
 };
-DSYS_DESCRIBE(StorePlan, mode, copies)
+DSYS_DESCRIBE(StorePlan, mode, copies, answer_within)
 
 struct Crowd {
   std::uint32_t wishes = 25;

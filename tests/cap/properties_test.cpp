@@ -89,6 +89,24 @@ TEST_CASE("CP-S3 sees a client that does not find its own, and forgives what was
   CHECK(count.asks(c1, n2, Action::get, "likes", 0, {2}));
 }
 
+TEST_CASE("CP-S3 sees an item that a client has found, has missed, and finds again") {
+  StoreCourt court("CP-S3", Mode::available);
+  CHECK_FALSE(court.asks(c1, n1, Action::add, "cart", 7));
+  CHECK_FALSE(court.asks(c2, n2, Action::get, "cart", 0, {7}));
+  CHECK_FALSE(court.asks(c1, n1, Action::remove, "cart", 7));
+  CHECK_FALSE(court.asks(c2, n1, Action::get, "cart", 0));
+  CHECK(court.asks(c2, n2, Action::get, "cart", 0, {7}));
+}
+
+TEST_CASE("CP-S3 lets a client miss an item that another one has added anew") {
+  StoreCourt court("CP-S3", Mode::available);
+  CHECK_FALSE(court.asks(c1, n1, Action::add, "cart", 7));
+  CHECK_FALSE(court.asks(c2, n1, Action::remove, "cart", 7));
+  CHECK_FALSE(court.asks(c2, n2, Action::add, "cart", 7));
+  CHECK_FALSE(court.asks(c1, n1, Action::get, "cart", 0));
+  CHECK(court.asks(c2, n1, Action::get, "cart", 0));
+}
+
 TEST_CASE("CP-S4 sees two replicas that differ when all could know all, and not before") {
   StoreCourt court("CP-S4", Mode::available);
   CHECK_FALSE(court.asks(c1, n1, Action::put, "x", 1));
@@ -112,6 +130,39 @@ TEST_CASE("CP-S5 sees a loss, an invention and what comes back") {
   CHECK(late_read({}));
   CHECK(late_read({7, 9}));
   CHECK(late_read({7, 8}));
+}
+
+TEST_CASE("CP-S5 wants a value gone that another replica surely knew when it took a new one") {
+  const auto both_stay_in_vain = [](const std::vector<Number>& shown, Time replaced) {
+    StoreCourt court("CP-S5", Mode::available);
+    court.asks(c1, n1, Action::put, "x", 1);
+    court.asks(c1, n2, Action::get, "x", 0, shown);
+    court.now = replaced;
+    court.asks(c2, n2, Action::put, "x", 2);
+    court.now += 2s;
+    return court.asks(c2, n3, Action::get, "x", 0, {1, 2});
+  };
+  CHECK_FALSE(both_stay_in_vain({}, 1s));
+  CHECK(both_stay_in_vain({1}, 1s));
+  CHECK(both_stay_in_vain({}, 2s));
+}
+
+TEST_CASE("CP-S5 tells an addition that a removal knew from a later one of the same item") {
+  const auto misses_it = [](bool has_heard_of_both) {
+    StoreCourt court("CP-S5", Mode::available);
+    Update addition{.origin = n2, .number = 1, .action = Action::add, .key = "cart", .value = 7};
+    court.asks(c2, n2, Action::add, "cart", 7);
+    court.gets(n1, n2, Updates{{addition}});
+    court.now = 100ms;
+    court.asks(c2, n2, Action::add, "cart", 7);
+    if (has_heard_of_both) addition.number = 2;
+    court.gets(n1, n2, Updates{{addition}});
+    court.asks(c1, n1, Action::remove, "cart", 7);
+    court.now = 2s;
+    return court.asks(c1, n1, Action::get, "cart", 0);
+  };
+  CHECK(misses_it(false));
+  CHECK_FALSE(misses_it(true));
 }
 
 TEST_CASE("CP-S5 counts what was done, and at most what may have been") {
@@ -156,6 +207,27 @@ TEST_CASE("CP-S6 wants what a client is told to be seen on the disk, whoever mad
   CHECK_FALSE(synced.sends(n1, c1, reply));
 }
 
+TEST_CASE("CP-S6 tells an update from an equal one before it") {
+  StoreCourt court("CP-S6", Mode::available);
+  Update update{.origin = n1, .number = 1, .action = Action::increment, .key = "likes", .value = 1};
+  court.writes(n1, Accepted{update});
+  court.happens(EventKind::sync, n1);
+  CHECK_FALSE(court.sends(n1, n2, Updates{{update}}));
+  update.number = 2;
+  CHECK(court.sends(n1, n2, Updates{{update}}));
+}
+
+TEST_CASE("CP-S7 and CP-S9 do not count a node that keeps no copies") {
+  for (const std::string_view id : {"CP-S7", "CP-S9"}) {
+    StoreCourt court(id, Mode::consistent);
+    for (const NodeId one : {n1, node_id('n', 4)}) {
+      court.writes(one, Stored{"x", copy});
+      court.happens(EventKind::sync, one);
+    }
+    CHECK(court.asks(c1, n1, Action::put, "x", 10));
+  }
+}
+
 TEST_CASE("CP-S7 counts the disks that have a value") {
   StoreCourt court("CP-S7", Mode::consistent);
   court.sends(n1, n2, Store{c1, 1, "x", copy});
@@ -179,6 +251,83 @@ TEST_CASE("CP-S8 allows doubt about a write that was sent out, and about nothing
   StoreCourt sent("CP-S8", Mode::consistent);
   sent.sends(n1, n2, Store{c1, 1, "x", copy});
   CHECK_FALSE(sent.asks(c1, n1, Action::put, "x", 10, {}, Outcome::unknown));
+}
+
+TEST_CASE("CP-S8 does not take a write for the read before it, which has come once more") {
+  StoreCourt court("CP-S8", Mode::consistent);
+  court.gets(n1, c1, Request{.call = 2, .action = Action::put, .key = "x", .value = 10});
+  court.sends(n1, n2, Store{c1, 2, "x", copy});
+  court.gets(n1, c1, Request{.call = 1, .key = "x"});
+  CHECK_FALSE(court.sends(n1, c1, Reply{.call = 2, .outcome = Outcome::unknown}));
+}
+
+TEST_CASE("CP-S9 counts the replicas that a value has reached, and asks for no disk") {
+  StoreCourt court("CP-S9", Mode::consistent);
+  court.sends(n1, n2, Store{c1, 1, "x", copy});
+  CHECK(court.asks(c1, n1, Action::put, "x", 10));
+  court.gets(n2, n1, Store{c1, 1, "x", copy});
+  CHECK_FALSE(court.asks(c2, n1, Action::get, "x", 0, {10}));
+}
+
+TEST_CASE("CP-S10 sees a confirmed copy give way to one with a smaller stamp") {
+  StoreCourt court("CP-S10", Mode::consistent);
+  const NodeId c10 = node_id('c', 10);
+  const Copy smaller{{1, c2, 1}, 2};
+  court.gets(n2, n1, Query{c1, 1, "x"});
+  court.gets(n2, n1, Store{c10, 1, "x", {{1, c10, 1}, 10}});
+  court.sends(n2, n1, StoreReply{c10, 1});
+  CHECK_FALSE(court.sends(n2, n1, QueryReply{c1, 1, smaller}));  // it was asked before
+  court.gets(n2, n1, Query{c1, 2, "x"});
+  CHECK(court.sends(n2, n1, QueryReply{c1, 2, smaller}));
+}
+
+TEST_CASE("CP-S10 wants a write's own client and call in its stamp") {
+  StoreCourt court("CP-S10", Mode::consistent);
+  court.gets(n1, c1, Request{.call = 1, .action = Action::put, .key = "x", .value = 10});
+  CHECK_FALSE(court.sends(n1, n2, Store{c1, 1, "x", copy}));
+  CHECK(court.sends(n1, n2, Store{c1, 1, "x", {{1, n1, 1}, 10}}));
+}
+
+TEST_CASE("CP-S10 lets an answered write be sent again, but not be made again") {
+  StoreCourt court("CP-S10", Mode::consistent);
+  court.gets(n1, c1, Request{.call = 1, .action = Action::put, .key = "x", .value = 10});
+  court.sends(n1, n2, Store{c1, 1, "x", copy});
+  court.sends(n1, c1, Reply{.call = 1});
+  CHECK_FALSE(court.sends(n1, n3, Store{c1, 1, "x", copy}));
+  CHECK(court.sends(n1, n3, Store{c1, 1, "x", {{2, c1, 1}, 10}}));
+}
+
+TEST_CASE("CP-S11 goes through what a client has seen origin by origin") {
+  StoreCourt court("CP-S11", Mode::available);
+  court.gets(n1, c1, Request{.call = 1, .after = {{n2, 1}, {n3, 1}}});
+  court.gets(n1, n2, Updates{{{.origin = n2, .number = 1}, {.origin = n2, .number = 2}}});
+  CHECK(court.sends(n1, c1, Reply{.call = 1}));
+  court.gets(n1, n2, Updates{{{.origin = n3, .number = 1}}});
+  CHECK_FALSE(court.sends(n1, c1, Reply{.call = 1}));
+}
+
+TEST_CASE("CP-L1 owes nothing for a waiting request whose client has gone on") {
+  StoreCourt court("CP-L1", Mode::available);
+  court.now = 1s;
+  court.gets(n1, c1, Request{.call = 1, .after = {{n2, 1}}});
+  court.gets(n1, c1, Request{.call = 2, .after = {{n2, 1}}});
+  court.gets(n1, n2, Updates{{{.origin = n2, .number = 1}}});
+  CHECK(court.ends(2s));
+  court.sends(n1, c1, Reply{.call = 2});
+  CHECK_FALSE(court.ends(2s));
+}
+
+TEST_CASE("CP-L2 lets a replica refuse whose answers are held up, and none that had them") {
+  for (const bool arrive : {true, false}) {
+    StoreCourt court("CP-L2", Mode::consistent);
+    const StoreProtocol::Message answer = QueryReply{c1, 1, {}};
+    court.now = 1s;
+    court.gets(n1, c1, Request{.call = 1});
+    for (const NodeId one : {n2, n3}) court.sends(one, n1, answer);
+    if (arrive) court.gets(n1, n2, answer);
+    court.now = 2s;
+    CHECK(court.sends(n1, c1, Reply{.call = 1, .outcome = Outcome::unavailable}) == arrive);
+  }
 }
 
 TEST_CASE("CP-L1 takes an error for no answer, and sees none at all") {
@@ -205,7 +354,18 @@ TEST_CASE("CP-L4 gives a consistent store time for an answer, and no more") {
   court.now = 1s;
   CHECK_FALSE(court.gets(n1, c1, Request{.call = 1}));
   CHECK_FALSE(court.ends(2s));
-  CHECK(court.ends(4s));
+  CHECK(court.ends(2500ms));
+}
+
+TEST_CASE(
+    "CP-L4 is not judged by a run that ends while a request has time, and minds a slow clock") {
+  const auto outcome = [](const check::RunOptions& options) {
+    const problem::RunRequest request{
+        .scenario = "too-late", .properties = {"CP-L4"}, .options = options};
+    return problem().run(request).result.verdicts.at(0).outcome;
+  };
+  CHECK(outcome({.length = 1s}) == check::Verdict::Outcome::not_judged);
+  CHECK(outcome({.faults = {"10ms clock n1 50%"}}) == check::Verdict::Outcome::holds);
 }
 
 }  // namespace dsys::cap

@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -18,7 +19,9 @@ namespace dsys::cap {
 namespace {
 
 constexpr Duration at_once = 500ms;    // an available store: it asks nobody
-constexpr Duration in_time = 2'500ms;  // a consistent one, by a clock at half speed
+constexpr Duration in_time = 1'400ms;  // a consistent one: its second, and room for a coarse timer
+constexpr Duration in_slow_time = 2'500ms;  // by a clock at half speed
+constexpr Duration long_way = 100ms;  // a message that takes longer may cost a request its time
 
 // What each replica has heard from the others, and done itself: of each origin so many updates.
 struct Knowledge {
@@ -62,13 +65,14 @@ struct Open {
 
   void observe(const Event& event) {
     closed = close(event);
-    if (closed) find_oldest();
     if (is_crash(event)) at.erase(event.node);
+    if (closed || is_crash(event)) find_oldest();
     const auto* const request = check::delivered<Request>(event);
     if (request != nullptr) {
-      const Call before = std::exchange(last[{event.node, event.peer}], request->call);
-      const bool is_new = before < request->call;  // else it came twice
-      if (is_new) at[event.node].push_back({event.peer, *request});
+      Call& latest = last[{event.node, event.peer}];
+      const bool is_new = latest < request->call;  // else it came twice
+      latest = std::max(latest, request->call);
+      if (is_new) begin(at[event.node], {event.peer, *request});
     }
     if (request == nullptr && message_of<Updates>(event) == nullptr) return;
     for (One& one : at[event.node]) {
@@ -79,6 +83,12 @@ struct Open {
     }
   }
 
+  // What still waits of the same client is owed no more: that client has given it up.
+  static void begin(std::vector<One>& all, const One& next) {
+    std::erase_if(all, [&](const One& one) { return one.client == next.client && !one.is_ready; });
+    all.push_back(next);
+  }
+  bool is_any_ready() const { return oldest != Time::max(); }
   void find_oldest() {
     oldest = Time::max();
     for (const auto& [replica, all] : at) {
@@ -132,6 +142,9 @@ struct EveryReplicaAnswers {
   Reason finish(const check::Ending& ending) const {
     return promise.is(Mode::available) ? open.find_overdue(ending.time, at_once) : std::nullopt;
   }
+  Duration waits_for() const {
+    return promise.is(Mode::available) && open.is_any_ready() ? at_once : Duration{};
+  }
 };
 
 // --- CP-L4 ---
@@ -139,22 +152,63 @@ struct EveryReplicaAnswers {
 struct NobodyWaitsForEver {
   const Promise& promise;
   const Open& open;
+  Duration most = in_time;
 
   Reason observe_before(const Event& event) const { return finish({event.time}); }
+  void observe(const Event& event) {
+    const bool tells_of_clock =
+        event.kind == EventKind::fault && event.text.find("clock") != std::string_view::npos;
+    if (tells_of_clock) most = in_slow_time;
+  }
   Reason finish(const check::Ending& ending) const {
-    return promise.is(Mode::consistent) ? open.find_overdue(ending.time, in_time) : std::nullopt;
+    return promise.is(Mode::consistent) ? open.find_overdue(ending.time, most) : std::nullopt;
+  }
+  Duration waits_for() const {
+    return promise.is(Mode::consistent) && open.is_any_ready() ? most : Duration{};
   }
 };
 
 // --- CP-L2 and CP-L3 ---
 
+// What has gone wrong between two replicas, in either direction.
+struct Links {
+  static constexpr std::array heeds{EventKind::send, EventKind::deliver, EventKind::lose};
+  struct Flight {
+    const AnyValue* message = nullptr;  // only to know it again
+    Time sent{};
+  };
+  struct Link {
+    std::vector<Flight> flights;   // oldest first
+    std::optional<Time> failed{};  // when a message was lost last, or came after a long way
+  };
+  std::map<std::pair<NodeId, NodeId>, Link> all;
+
+  void observe(const Event& event) {
+    if (!is_under_test(event.node) || !is_under_test(event.peer)) return;
+    Link& link = all[std::minmax(event.node, event.peer)];
+    if (event.kind == EventKind::send) return link.flights.push_back({event.message, event.time});
+    if (event.kind == EventKind::lose) link.failed = event.time;
+    const auto flight =
+        std::find_if(link.flights.begin(), link.flights.end(),
+                     [&](const Flight& one) { return one.message == event.message; });
+    if (flight == link.flights.end()) return;  // it came twice
+    if (event.time - flight->sent > long_way) link.failed = event.time;
+    link.flights.erase(flight);
+  }
+  bool has_failed(NodeId one, NodeId other, Time from, Time now) const {
+    const Link& link = value_at(all, std::minmax(one, other));
+    const bool is_stuck = !link.flights.empty() && now - link.flights.front().sent > long_way;
+    return is_stuck || (link.failed && *link.failed >= from);
+  }
+};
+
 // Who was refused something, though a majority could be reached.
 struct Refusals {
-  static constexpr std::array heeds{EventKind::send, EventKind::lose};
+  static constexpr std::array heeds{EventKind::send};
   const Promise& promise;
   const Open& open;
-  std::map<NodeId, std::map<NodeId, Time>> lost;  // when something between two was lost last
-  std::set<NodeId> has_refused;                   // replicas, for a reason
+  const Links& links;
+  std::set<NodeId> has_refused;  // replicas, for a reason
 
   // Who is refused without one, and whether its replica had to refuse before.
   struct Refusal {
@@ -165,31 +219,25 @@ struct Refusals {
 
   void observe(const Event& event) {
     in_vain.reset();
-    if (event.kind == EventKind::lose) {
-      lost[event.node][event.peer] = event.time;
-      lost[event.peer][event.node] = event.time;
-    }
     const auto& closed = open.closed;
     const bool is_refused = closed && promise.is(Mode::consistent) &&
                             message_of<Reply>(event)->outcome != Outcome::done;
     if (!is_refused) return;
-    if (!reaches_majority(event.node, closed->since)) {
+    if (!reaches_majority(event.node, closed->since, event.time)) {
       has_refused.insert(event.node);
       return;
     }
     in_vain = Refusal{*closed, has_refused.contains(event.node)};
   }
-  bool reaches_majority(NodeId replica, Time since) const {
+  bool reaches_majority(NodeId replica, Time since, Time now) const {
     const Calm& calm = open.calm;
     if (since <= calm.since() || !promise.is_majority(calm.connected())) return false;
     std::size_t reached = promise.copies;
-    const auto found = lost.find(replica);
-    if (found == lost.end()) return true;
     // The largest group need not be this replica's. Until the network is whole, a peer that was
     // out of reach counts as such, whether or not the replica has tried it again.
     const Time from = calm.all_connected() ? since : Time{};
-    for (const auto& [peer, time] : found->second) {
-      if (is_under_test(peer) && time >= from) --reached;
+    for (const NodeId peer : node_ids('n', promise.copies)) {
+      if (peer != replica && links.has_failed(replica, peer, from, now)) --reached;
     }
     return promise.is_majority(reached);
   }
@@ -267,8 +315,8 @@ std::vector<Property> availability_properties() {
 }
 
 std::vector<Property> properties() {
-  return check::in_order(
-      {consistency_properties(), availability_properties(), merging_properties()});
+  return check::in_order({consistency_properties(), copy_properties(), availability_properties(),
+                          merging_properties()});
 }
 
 }  // namespace dsys::cap

@@ -165,24 +165,6 @@ struct WhatWasRefusedIsNeverSeen {
   }
 };
 
-// What clients have asked their replicas for.
-struct Requests {
-  static constexpr std::array heeds{EventKind::deliver};
-  std::map<std::pair<NodeId, NodeId>, Request> last;  // by replica and client
-
-  void observe(const Event& event) {
-    const auto* const request = check::delivered<Request>(event);
-    if (request != nullptr) last[{event.node, event.peer}] = *request;
-  }
-  // The one to which this event sends the answer `done`.
-  const Request* done_by(const Event& event) const {
-    const auto* const reply = check::sent<Reply>(event);
-    if (reply == nullptr || reply->outcome != Outcome::done) return nullptr;
-    const auto found = last.find({event.node, event.peer});
-    return found != last.end() && found->second.call == reply->call ? &found->second : nullptr;
-  }
-};
-
 // --- CP-S6 and CP-S7 ---
 
 // What is on the disks: only the content of records that a sync has covered.
@@ -199,9 +181,7 @@ struct Disks {
 
   void observe(const Event& event) {
     if (!is_under_test(event.node)) return;
-    if (const auto* const store = check::sent<Store>(event)) {
-      stamps[{store->key, store->copy.value}] = store->copy.stamp;
-    }
+    if (const auto* const store = check::sent<Store>(event)) learn(store->key, store->copy);
     if (event.record != nullptr) all[event.node].pending.emplace_back(SharedValue(event.record));
     if (event.kind == EventKind::power_loss) all[event.node].pending.clear();
     if (event.kind != EventKind::sync) return;
@@ -210,7 +190,7 @@ struct Disks {
       if (const auto* const stored = record.as<Stored>()) {
         Stamp& stamp = disk.copies[stored->key];
         stamp = std::max(stamp, stored->copy.stamp);
-        stamps[{stored->key, stored->copy.value}] = stored->copy.stamp;
+        learn(stored->key, stored->copy);
       } else if (const auto* const accepted = record.as<Accepted>()) {
         const Update& one = accepted->update;
         disk.changes.insert({one.action, one.key, one.value});
@@ -218,6 +198,9 @@ struct Disks {
       }
     }
     disk.pending.clear();
+  }
+  void learn(const std::string& key, const Copy& copy) {
+    if (copy.stamp.counter > 0) stamps[{key, copy.value}] = copy.stamp;
   }
   std::uint64_t updates_at(NodeId node, NodeId origin) const {
     return value_at(value_at(all, node).updates, origin);
@@ -272,9 +255,9 @@ struct DisksComeFirst {
   Reason judge_change(const Event& event) {
     if (const auto* const told = message_of<Updates>(event)) {
       for (const Update& one : told->updates) {
-        if (one.origin != event.node || has_change(event.node, one.action, one.key, one.value)) {
-          continue;
-        }
+        const bool is_kept = has_change(event.node, one.action, one.key, one.value) &&
+                             one.number <= disks.updates_at(event.node, one.origin);
+        if (one.origin != event.node || is_kept) continue;
         return fmt::format("{} tells {} of its update {}, and its disk does not know of it",
                            event.node, event.peer, one.number);
       }
@@ -316,7 +299,7 @@ struct MajoritiesHaveIt {
     for (const auto& [node, disk] : disks.all) {
       const bool has_it =
           stamp != disks.stamps.end() && disks.has_copy(node, request->key, stamp->second);
-      if (has_it) ++copies;
+      if (has_it && promise.keeps_copies(node)) ++copies;
     }
     if (promise.is_majority(copies)) return std::nullopt;
     return fmt::format("{} tells {} that {} {} {}, and {} of {} disks have that or a newer value",

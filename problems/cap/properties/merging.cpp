@@ -1,10 +1,12 @@
-// CP-S3 to CP-S5: what becomes, in an available store, of what was done apart.
+// CP-S3 to CP-S5 and CP-S11: what becomes, in an available store, of what was done apart.
 #include "problems/cap/properties/judges.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,13 +19,14 @@ namespace {
 
 constexpr Duration all_know_within = 1'500ms;  // once nothing happens any more
 
-// Everything that clients wanted to change, and what can have made it void. Only what was removed
-// is ever written again.
+// Everything that clients wanted to change, and what can have made it void.
 struct Changes {
   static constexpr std::array heeds{EventKind::deliver, EventKind::emit};
   struct Change {
+    NodeId client{};
     Requested request;
     std::optional<Outcome> outcome;  // none: it is open
+    Time asked{};
     Time answered{};
     bool may_be_void = false;  // a later one may have known it
     bool is_void = false;      // ... or has known it for sure
@@ -33,13 +36,14 @@ struct Changes {
   std::map<NodeId, std::size_t> last;  // of each client, if it is a change
   std::map<NodeId, Requested> asked;   // of each client
   std::map<NodeId, Time> asked_at;
-  // What each replica has heard from the others to be written where.
-  std::map<NodeId, std::set<std::pair<std::string, Number>>> heard;
+  std::map<std::pair<NodeId, std::uint64_t>, Time> spread;  // when anybody heard of an update first
+  // Who has heard that which origin has written what; of several such updates the latest `spread`.
+  std::map<std::pair<NodeId, NodeId>, std::map<std::pair<std::string, Number>, Time>> heard;
 
   void observe(const Event& event) {
     if (const auto* const updates = check::delivered<Updates>(event)) {
       for (const Update& one : updates->updates) {
-        if (one.action != Action::remove) heard[event.node].insert({one.key, one.value});
+        if (one.action != Action::remove) hear(event, one);
       }
     }
     if (const auto* const requested = output_of<Requested>(event)) {
@@ -47,14 +51,27 @@ struct Changes {
       asked_at[event.node] = event.time;
       if (requested->action == Action::get) return;
       last[event.node] = all.size();
-      all.push_back({.request = *requested});
+      all.push_back({.client = event.node, .request = *requested, .asked = event.time});
     }
     const auto* const answered = output_of<Answered>(event);
     if (answered == nullptr || asked[event.node].action == Action::get) return;
     Change& change = all[last[event.node]];
     change.outcome = answered->outcome;
     change.answered = event.time;
-    for (Change& other : all) make_void(change, other, asked_at[event.node]);
+    for (Change& other : all) make_void(change, other);
+  }
+
+  void hear(const Event& event, const Update& one) {
+    const Time first = spread.try_emplace({one.origin, one.number}, event.time).first->second;
+    Time& latest = heard[{event.node, one.origin}][{one.key, one.value}];
+    latest = std::max(latest, first);
+  }
+  // An update that was about before the change was asked for is another one with the same value.
+  bool has_heard(NodeId replica, const Change& change) const {
+    const Requested& one = change.request;
+    const auto& written = value_at(heard, {replica, one.replica});
+    const auto found = written.find({one.key, one.value});
+    return found != written.end() && found->second >= change.asked;
   }
 
   static bool can_replace(const Requested& one, const Requested& other) {
@@ -64,15 +81,14 @@ struct Changes {
     }
     return one.action == Action::put && other.action == Action::put && one.value != other.value;
   }
-  void make_void(const Change& change, Change& other, Time asked_then) {
+  void make_void(const Change& change, Change& other) const {
     const bool is_refused = change.outcome == Outcome::unavailable;
     if (is_refused || !can_replace(change.request, other.request)) return;
     const bool is_here = change.request.replica == other.request.replica;
-    const Requested& one = other.request;
-    const bool is_known = is_here || heard[change.request.replica].contains({one.key, one.value});
+    const bool is_known = is_here || has_heard(change.request.replica, other);
     if (is_known || change.outcome == Outcome::unknown) other.may_be_void = true;
     const bool are_done = change.outcome == Outcome::done && other.outcome == Outcome::done;
-    if (are_done && is_here && other.answered <= asked_then) other.is_void = true;
+    if (are_done && is_here && other.answered <= change.asked) other.is_void = true;
   }
 
   // Whether somebody who must know of it can miss it all the same.
@@ -82,16 +98,15 @@ struct Changes {
       return !other.outcome && can_replace(other.request, change.request);
     });
   }
-  // Whether anybody may have written this, and nothing has surely replaced or removed it since.
-  bool can_be_there(const std::string& key, Number value) const {
-    return std::any_of(all.begin(), all.end(), [&](const Change& one) {
-      return !one.is_void && writes(one, key, value) && one.outcome != Outcome::unavailable;
-    });
-  }
   // Whether it was done, and nothing can have replaced or removed it since.
-  bool must_be_there(const std::string& key, Number value) const {
+  bool stands(const Change& change) const {
+    return change.outcome == Outcome::done && !can_be_missing(change);
+  }
+  // For a client that knows the value. Of several who wrote it, it surely knows only itself.
+  bool must_be_there(NodeId client, const std::string& key, Number value) const {
+    const bool is_ambiguous = is_written_again(key, value);
     return std::any_of(all.begin(), all.end(), [&](const Change& one) {
-      return writes(one, key, value) && one.outcome == Outcome::done && !can_be_missing(one);
+      return writes(one, key, value) && (!is_ambiguous || one.client == client) && stands(one);
     });
   }
   bool is_written_again(const std::string& key, Number value) const {
@@ -138,7 +153,7 @@ struct ClientsNeverGoBack {
   const Promise& promise;
   const Changes& changes;
   std::map<Place, std::set<Number>> knows;  // written by it, or read
-  std::map<Place, std::set<Number>> gone;   // it knew them, and has replaced or removed them
+  std::map<Place, std::set<Number>> gone;   // it knew them, and knows that they are void
   std::map<Place, Number> counted;          // so much at least
 
   Reason observe(const Event& event) {
@@ -172,16 +187,46 @@ struct ClientsNeverGoBack {
                          request.replica, least);
     }
     for (const Number value : knows[place]) {
-      if (has(read.values, value) || !changes.must_be_there(request.key, value)) continue;
+      if (has(read.values, value)) continue;
+      gone[place].insert(value);
+      if (!changes.must_be_there(client, request.key, value)) continue;
       return fmt::format("{} reads {} at {} and does not find {}, which it knows to be there",
                          client, request.key, request.replica, value);
     }
     for (const Number value : read.values) {
       if (!gone[place].contains(value) || changes.is_written_again(request.key, value)) continue;
-      return fmt::format("{} reads {} at {} and finds {} again, which it has replaced or removed",
-                         client, request.key, request.replica, value);
+      return fmt::format("{} reads {} at {} and finds {} again, which it knows to be gone", client,
+                         request.key, request.replica, value);
     }
     knows[place].insert(read.values.begin(), read.values.end());
+    return std::nullopt;
+  }
+};
+
+// --- CP-S11 ---
+
+struct NobodyIsAnsweredTooSoon {
+  static constexpr std::array heeds{EventKind::send, EventKind::deliver};
+  const Promise& promise;
+  const Requests& requests;
+  std::map<std::pair<NodeId, NodeId>, std::uint64_t> highest;  // number, by replica and origin
+
+  Reason observe(const Event& event) {
+    if (const auto* const told = check::delivered<Updates>(event)) {
+      for (const Update& one : told->updates) {
+        std::uint64_t& number = highest[{event.node, one.origin}];
+        number = std::max(number, one.number);
+      }
+    }
+    const Request* const request = promise.is(Mode::available) ? requests.done_by(event) : nullptr;
+    if (request == nullptr) return std::nullopt;
+    for (const Known& one : request->after) {
+      const std::uint64_t heard = highest[{event.node, one.origin}];
+      if (one.origin == event.node || one.updates <= heard) continue;
+      return fmt::format(
+          "{} answers request {} of {}, who has seen {} of {}'s updates, and has heard of only {}",
+          event.node, request->call, event.peer, one.updates, one.origin, heard);
+    }
     return std::nullopt;
   }
 };
@@ -204,10 +249,12 @@ struct LateReads {
   const Answered* ended_by(const Event& event) const {
     if (!promise.is(Mode::available)) return nullptr;
     const Answered* const read = read_by(event, changes);
-    const bool is_late =
-        read != nullptr && changes.asked_at.at(event.node) > since() + all_know_within;
-    return is_late && calm.all_connected() && calm.links_are_whole() ? read : nullptr;
+    return read != nullptr && is_late(changes.asked_at.at(event.node)) ? read : nullptr;
   }
+  bool is_late(Time time) const {
+    return time > since() + all_know_within && calm.all_connected() && calm.links_are_whole();
+  }
+  bool are_all_up() const { return calm.up().size() == calm.members().size(); }
   Time since() const { return std::max(changed, calm.since()); }
 };
 
@@ -233,15 +280,64 @@ struct ReplicasBecomeEqual {
   }
 };
 
+// Changes that one at another replica has surely made void: that replica had shown them to a
+// reader, or had had the time to hear of everything.
+struct VoidElsewhere {
+  using Places = std::set<std::size_t>;  // in Changes::all
+  const Changes& changes;
+  const LateReads& reads;
+  std::map<NodeId, Places> known;       // by each replica, in this life
+  std::map<NodeId, Places> known_then;  // by that of each client, when it asked for its change
+  Places all;
+
+  void observe(const Event& event) {
+    if (is_crash(event)) {
+      known.erase(event.node);
+      known_then.clear();
+    }
+    if (const auto* const reply = check::sent<Reply>(event)) see_shown(event, *reply);
+    const auto* const requested = output_of<Requested>(event);
+    if (requested != nullptr && requested->action != Action::get) {
+      if (reads.is_late(event.time) && reads.are_all_up()) tell_everybody(event.time);
+      known_then[event.node] = known[requested->replica];
+    }
+    const auto* const answered = output_of<Answered>(event);
+    if (answered == nullptr) return;
+    for (const std::size_t place : std::exchange(known_then[event.node], {})) {
+      const bool replaces =
+          Changes::can_replace(changes.asked.at(event.node), changes.all[place].request);
+      if (replaces && answered->outcome == Outcome::done) all.insert(place);
+    }
+  }
+
+  void see_shown(const Event& event, const Reply& reply) {
+    const Requested& request = value_at(changes.asked, event.peer);
+    if (request.action != Action::get || request.call != reply.call) return;
+    for (std::size_t place = 0; place < changes.all.size(); ++place) {
+      const Number value = changes.all[place].request.value;
+      const bool is_shown = has(reply.values, value) &&
+                            Changes::writes(changes.all[place], request.key, value) &&
+                            !changes.is_written_again(request.key, value);
+      if (is_shown) known[event.node].insert(place);
+    }
+  }
+  void tell_everybody(Time now) {
+    for (std::size_t place = 0; place < changes.all.size(); ++place) {
+      const Changes::Change& one = changes.all[place];
+      if (one.outcome != Outcome::done || now - one.answered <= all_know_within) continue;
+      for (const NodeId node : reads.calm.up()) known[node].insert(place);
+    }
+  }
+};
+
 struct NothingIsLost {
   static constexpr std::array heeds{EventKind::emit};
   const LateReads& reads;
+  const VoidElsewhere& void_elsewhere;
 
   Reason observe(const Event& event) {
     const Answered* const read = reads.ended_by(event);
-    const Calm& calm = reads.calm;
-    const bool are_all_up = calm.up().size() == calm.members().size();
-    if (read == nullptr || !are_all_up) return std::nullopt;
+    if (read == nullptr || !reads.are_all_up()) return std::nullopt;
     const Requested& request = reads.changes.asked.at(event.node);
     if (const auto bounds = reads.changes.count_of(request.key)) {
       const Number count = count_in(read->values);
@@ -256,18 +352,28 @@ struct NothingIsLost {
     const Changes& changes = reads.changes;
     for (const Changes::Change& one : changes.all) {
       const Number value = one.request.value;
-      const bool is_lost = Changes::writes(one, request.key, value) && !has(values, value) &&
-                           changes.must_be_there(request.key, value);
+      const bool is_lost =
+          Changes::writes(one, request.key, value) && !has(values, value) && changes.stands(one);
       if (!is_lost) continue;
       return fmt::format("{} is done, nothing has replaced it, and {} does not have it",
                          request_text(one.request), request.replica);
     }
     for (const Number value : values) {
-      if (changes.can_be_there(request.key, value)) continue;
+      if (can_be_there(request.key, value)) continue;
       return fmt::format("{} holds {} in {}: it was replaced or removed, or nobody has written it",
                          request.replica, value, request.key);
     }
     return std::nullopt;
+  }
+
+  // Whether anybody may have written this, and nothing has surely replaced or removed it since.
+  bool can_be_there(const std::string& key, Number value) const {
+    for (std::size_t place = 0; place < reads.changes.all.size(); ++place) {
+      const Changes::Change& one = reads.changes.all[place];
+      if (one.is_void || void_elsewhere.all.contains(place)) continue;
+      if (Changes::writes(one, key, value) && one.outcome != Outcome::unavailable) return true;
+    }
+    return false;
   }
 };
 
@@ -289,7 +395,12 @@ std::vector<Property> merging_properties() {
           {"CP-S5", "Nothing is lost",
            "What an available store has done is there in the end, unless a later change that "
            "knew it has replaced it; and what was replaced does not come back.",
-           "Shapiro et al. 2011"})};
+           "Shapiro et al. 2011"}),
+      check::always<NobodyIsAnsweredTooSoon>(
+          {"CP-S11", "No answer too soon",
+           "A replica of an available store answers a request only when it has heard of every "
+           "update that the client has seen.",
+           "Terry et al. 1994"})};
 }
 
 }  // namespace dsys::cap
