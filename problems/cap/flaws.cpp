@@ -236,7 +236,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
     {.id = "cap.sloppy-as-strict",
      .story = "Whoever is asked stands in for a copy that cannot be reached, and counts for the "
               "majority.",
-     .exposures = {{"CP-S1", "home", 1}},
+     .exposures = {{"CP-S1", "home", 1}, {"CP-S9", "home", 1}},
      .rules = &anybody_counts},
     {.id = "cap.timeout-means-failed",
      .story = "A write that was sent out and not confirmed in time is reported as not done.",
@@ -280,7 +280,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
     {.id = "cap.session-switch",
      .story =
          "A client asks at another replica than before, and does not find what it has written.",
-     .exposures = {{"CP-S3", "moving", 1}},
+     .exposures = {{"CP-S3", "moving", 1}, {"CP-S11", "moving", 1}},
      .exploration = "moving-client",
      .rules = &no_sessions}};
 
