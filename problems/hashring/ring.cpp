@@ -205,7 +205,7 @@ void Ring::encode_to(std::string& out) const {
 std::optional<NodeName> BoundedLoads::assign(const Ring& ring, std::string_view key) {
   const std::span<const Point> points = ring.points();
   const std::size_t start = ring.successor(key);
-  if (start == points.size()) return std::nullopt;
+  if (start == points.size() || ring.total_weight() == 0) return std::nullopt;
   for (std::size_t step = 0; step < points.size(); ++step) {
     const Member& candidate = ring.member(points[(start + step) % points.size()].node);
     const std::uint64_t capacity = ring.rules().capacity({.assigned = assigned + 1,

@@ -55,11 +55,13 @@ struct PointsAreTheMembers {
   using Lists = std::map<std::size_t, Positions>;  // of one name: so many points, sorted
   struct Known {
     std::map<std::string, Lists, std::less<>> points;
+    std::map<std::string, std::uint64_t> listed;  // where it has put texts that were asked for
   };
   const RingsSeen& seen;
   ByHash<Known> hashes;
 
   Reason observe(const Event& event) {
+    learn_positions(event);
     const auto* const reply = answer_of<PointsReply>(event);
     const RingSeen& ring = seen.of(event.node);
     if (reply == nullptr || ring.under_way) return std::nullopt;
@@ -77,6 +79,15 @@ struct PointsAreTheMembers {
       if (auto reason = judge_member(event.node, setup, name, due, told[name])) return reason;
     }
     return std::nullopt;
+  }
+
+  void learn_positions(const Event& event) {
+    const auto [question, reply] = seen.asked.answered<hashring::Positions, PositionsReply>(event);
+    if (question == nullptr || reply->positions.size() != size_of(question->keys)) return;
+    auto& listed = hashes.of(seen.setup_of(event.node)).listed;
+    for (std::size_t i = 0; i < question->keys.list.size(); ++i) {
+      listed[question->keys.list[i]] = reply->positions[i];
+    }
   }
 
   static Reason judge_order(NodeId node, const PointsReply& reply) {
@@ -97,6 +108,7 @@ struct PointsAreTheMembers {
                          due);
     }
     if (auto reason = judge_pins(node, setup, name, points)) return reason;
+    if (auto reason = judge_labels(node, hashes.of(setup), name, points)) return reason;
     Lists& lists = hashes.of(setup).points[name];
     for (const auto& [count, known] : lists) {
       const Positions& few = count < due ? known : points;
@@ -118,6 +130,18 @@ struct PointsAreTheMembers {
       if (!pin || std::binary_search(points.begin(), points.end(), *pin)) continue;
       return fmt::format("the point {} is pinned at {}; {} does not show it there", label, *pin,
                          node);
+    }
+    return std::nullopt;
+  }
+
+  static Reason judge_labels(NodeId node, const Known& known, const std::string& name,
+                             const Positions& points) {
+    for (std::size_t i = 0; i < points.size() && !known.listed.empty(); ++i) {
+      const auto label = known.listed.find(fmt::format("{}#{}", name, i));
+      if (label == known.listed.end()) continue;
+      if (std::binary_search(points.begin(), points.end(), label->second)) continue;
+      return fmt::format("the text {} was put at {}, and {} shows no point of {} there",
+                         label->first, label->second, node, name);
     }
     return std::nullopt;
   }
@@ -214,8 +238,9 @@ struct PositionsAreDetermined {
 std::vector<Property> circle_properties() {
   return {check::always<PointsAreTheMembers>(
               {"HR-S11", "Points",
-               "A member shows virtual_nodes times its weight points, in the order of position and "
-               "name, the same at all times and in all processes of one seed; nobody else has any.",
+               "A member shows virtual_nodes times its weight points, each where its label lies, "
+               "in the order of position and name, the same at all times and in all processes of "
+               "one seed; nobody else has any.",
                "README, Promise"}),
           check::always<PositionsAreDetermined>(
               {"HR-S12", "Positions",

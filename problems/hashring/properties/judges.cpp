@@ -38,7 +38,7 @@ namespace {
 
 void join(RingSeen& ring, const std::string& name, std::uint32_t weight) {
   ring.doubts.erase(name);
-  ring.joining.erase(name);
+  if (ring.joining.erase(name) > 0) ring.given_up.insert(name);
   if (ring.members.emplace(name, weight).second) ring.changes.push_back({Change::Kind::join, name});
 }
 

@@ -116,7 +116,7 @@ struct RingSeen {
   std::vector<Change> changes;
   VersionSeen version;
   std::map<std::string, Arriving> joining;  // parts of them have arrived
-  std::set<std::string> given_up;           // a leave came after parts: they may be kept or not
+  std::set<std::string> given_up;           // their join is over: its parts may be kept or not
   std::map<std::string, Doubt> doubts;
   std::set<std::pair<NodeId, RequestNumber>> confirmed;  // who asked, by which number
   std::optional<NodeId> under_way;                       // a change of whom; not confirmed yet

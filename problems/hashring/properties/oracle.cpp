@@ -87,7 +87,7 @@ void Oracle::observe(const Event& event) {
 
 void Oracle::learn(NodeId node, const PointsReply& reply) {
   const RingSeen& ring = seen.of(node);
-  if (!ring.is_whole()) return;
+  if (!ring.is_settled()) return;
   Told& told = told_[node];
   told.circle.points = reply.points;
   put_in_order(told.circle.points);

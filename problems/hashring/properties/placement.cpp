@@ -203,7 +203,7 @@ struct CollisionsKeepBoth {
     if (circle == nullptr) return std::nullopt;
     if (answer_of<PointsReply>(event) != nullptr) return judge_points(event.node, *circle);
     const auto [question, reply] = oracle.seen.asked.answered<Owners, OwnersReply>(event);
-    if (question == nullptr || !oracle.seen.of(event.node).joining.empty()) return std::nullopt;
+    if (question == nullptr) return std::nullopt;
     return judge_order(event.node, *circle, question->keys, *reply);
   }
 
@@ -281,7 +281,7 @@ struct ReplicasAreDistinct {
     const auto [owners_asked, told] = oracle.seen.asked.answered<Owners, OwnersReply>(event);
     if (owners_asked != nullptr) owners[event.node] = {owners_asked->keys, *told};
     const auto [question, reply] = oracle.seen.asked.answered<Replicas, ReplicasReply>(event);
-    if (question == nullptr || !ring.is_whole()) return std::nullopt;
+    if (question == nullptr || !ring.is_settled()) return std::nullopt;
     if (auto reason = judge_lists(ring, *question, *reply)) return reason;
     if (auto reason = judge_first(event.node, *question, *reply)) return reason;
     if (auto reason = judge_walk(event.node, *question, *reply)) return reason;

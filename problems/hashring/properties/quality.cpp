@@ -48,6 +48,8 @@ struct SharesAreEven {
   Reason observe(const Event& event) {
     const OwnersTold* const placement = placements.latest;
     const RingsSeen& seen = placements.seen;
+    const auto [question, told] = seen.asked.answered<Positions, PositionsReply>(event);
+    if (question != nullptr) return judge_texts(event.node, question->keys, *told);
     const RingSeen& ring = seen.of(event.node);
     const bool is_judged = ring.members.size() >= 2 && ring.is_whole() &&
                            weights_are_equal(ring.members) &&
@@ -67,6 +69,21 @@ struct SharesAreEven {
     const auto nodes = static_cast<double>(ring.members.size());
     const double chance = (nodes - 1) / static_cast<double>(placement->owners.size());
     return judge(amounts_of(ring.members, names, keys), points, chance, "keys");
+  }
+
+  // Only the texts of the list: they are too few to meet by chance.
+  Reason judge_texts(NodeId node, const Keys& keys, const PositionsReply& reply) const {
+    std::set<std::string_view> pinned;
+    for (const Pin& pin : placements.seen.setup_of(node).pins) pinned.insert(pin.text);
+    std::map<std::uint64_t, std::string_view> texts;
+    for (std::size_t i = 0; i < keys.list.size() && i < reply.positions.size(); ++i) {
+      const std::string_view text = keys.list[i];
+      const std::string_view first = texts.emplace(reply.positions[i], text).first->second;
+      if (first == text || (pinned.contains(first) && pinned.contains(text))) continue;
+      return fmt::format(R"({} puts "{}" and "{}" on one position: it does not tell them apart)",
+                         node, first, text);
+    }
+    return std::nullopt;
   }
 
   // The fewer shares, the wider chance spreads their deviation: with the same bound for all, one
@@ -247,7 +264,7 @@ std::vector<Property> quality_properties() {
           {"HR-Q1", "Balance",
            "With 40 points a node or more, shares deviate by at most 2.5 times sqrt((N-1)/(NV+1)), "
            "by 2.9 to 4.5 times that of 5 to 2 nodes; of 10 nodes with 160 points none has more "
-           "than 1.4 times the mean.",
+           "than 1.4 times the mean; texts that look alike lie apart.",
            "variance of a Beta(V, NV-V) share; README, Numbers"}),
       check::always<JoinMovesItsShare>(
           {"HR-Q2", "Movement",
