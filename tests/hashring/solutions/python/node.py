@@ -39,6 +39,17 @@ class Circle(dict):
         return position
 
 
+class CircleOfOneProcess(dict):
+    """The mistake that `--hash builtin` makes: each process has a hash() of its own."""
+
+    def __init__(self, seed, pins):
+        super().__init__((pin.text, pin.position) for pin in pins)
+        self.seed = seed
+
+    def __missing__(self, text):
+        return hash(f"{self.seed} {text}") % 2**64
+
+
 # --- The ring ---
 
 class Ring:
@@ -146,7 +157,11 @@ class RingNode(Node):
         self.loads = None
 
     def on_start(self, disk):
-        circle = Circle(self.hash_name, self.config.hash_seed, self.config.pins)
+        seed, pins = self.config.hash_seed, self.config.pins
+        if self.hash_name == "builtin":
+            circle = CircleOfOneProcess(seed, pins)
+        else:
+            circle = Circle(self.hash_name, seed, pins)
         self.ring = Ring(circle, self.config.virtual_nodes)
         self.loads = BoundedLoads(self.config.load_percent)
         for record in disk:
@@ -256,7 +271,7 @@ def texts_of(keys):
 
 def hash_from_command_line():
     parser = argparse.ArgumentParser(description="A node with a hash ring for dsys.")
-    parser.add_argument("--hash", choices=["blake2b", "sha256"], default="blake2b")
+    parser.add_argument("--hash", choices=["blake2b", "sha256", "builtin"], default="blake2b")
     return parser.parse_args().hash
 
 
