@@ -28,11 +28,13 @@ struct PuppetPlan {
   std::optional<Duration> confirms_until{};
   std::optional<Index> confirms_to{};
   bool hints = true;
+  Term first_term = 0;
+  bool appends = false;
   Log log{};
   std::vector<Act> acts{};
 };
 DSYS_DESCRIBE(PuppetPlan, name, votes_until, confirms, confirms_from, confirms_until, confirms_to,
-              hints, log, acts)
+              hints, first_term, appends, log, acts)
 
 struct Play {
   ServerConfig config{};
@@ -82,8 +84,12 @@ void put_puppet_among(Cast& servers, const PuppetPlan& plan) {
     throw UsageError(fmt::format("puppet {} has two lines; say all of it in one", plan.name));
   }
   check_written_entries(plan.log);
-  Puppet puppet{
-      .acts = plan.acts, .log = plan.log, .votes_until = plan.votes_until, .hints = plan.hints};
+  Puppet puppet{.acts = plan.acts,
+                .log = plan.log,
+                .votes_until = plan.votes_until,
+                .hints = plan.hints,
+                .first_term = plan.first_term,
+                .appends = plan.appends};
   if (plan.confirms || plan.confirms_from || plan.confirms_until || plan.confirms_to) {
     puppet.confirms_from = plan.confirms_from.value_or(0ms);
     puppet.confirms_until = plan.confirms_until.value_or(24h);
@@ -157,8 +163,10 @@ const problem::Casting& casting() {
            "takes the place of a server other than n1, and never stands by itself. It grants all "
            "pre-votes, and votes up to that term. It answers appends if it `confirms`: always, or "
            "from a time, until a time, up to an index. If it `hints`, a refusal says where the "
-           "logs part",
-           "name votes_until confirms confirms_from confirms_until confirms_to hints log"),
+           "logs part. Before its `first_term` it neither votes nor confirms. If it `appends`, the "
+           "entries that it sends stand behind its own log",
+           "name votes_until confirms confirms_from confirms_until confirms_to hints log "
+           "first_term appends"),
        problem::word_read_by<Play, read_send>(
            "send TIME PUPPET MESSAGE FIELD=VALUE...",
            "a puppet from further up sends this to n1, unless it is in a later term by then: `send "

@@ -243,26 +243,6 @@ TEST_CASE("RF-S16 sees a term that falls along a log") {
   CHECK(court.sends(n1, n2, AppendEntries{.term = 3, .entries = {entry(2), entry(1)}}));
 }
 
-TEST_CASE("RF-S17 sees a read that nobody confirmed") {
-  RaftCourt court = court_of_three("RF-S17");
-  court.emits(n1, BecameLeader{1});
-  court.emits(n1, Applied{.index = 1, .term = 1});
-  court.sends(n2, n1, AppendEntriesReply{.term = 1, .success = true, .round = 1});
-  court.gets(n1, c1, ClientRequest{{c1, 1, Operation::get, "x", 0}});
-  court.gets(n1, n2, AppendEntriesReply{.term = 1, .success = true, .round = 1});
-  CHECK(court.sends(n1, c1, ClientReply{.serial = 1}));
-}
-
-TEST_CASE("RF-S17 is content with an answer that left after the read came") {
-  RaftCourt court = court_of_three("RF-S17");
-  court.emits(n1, BecameLeader{1});
-  court.emits(n1, Applied{.index = 1, .term = 1});
-  court.gets(n1, c1, ClientRequest{{c1, 1, Operation::get, "x", 0}});
-  court.sends(n2, n1, AppendEntriesReply{.term = 1, .success = true, .round = 2});
-  court.gets(n1, n2, AppendEntriesReply{.term = 1, .success = true, .round = 2});
-  CHECK_FALSE(court.sends(n1, c1, ClientReply{.serial = 1}));
-}
-
 TEST_CASE("RF-S18 sees an answer before its command is applied, and another result") {
   const Command put{c1, 1, Operation::put, "x", 5};
   RaftCourt early("RF-S18");

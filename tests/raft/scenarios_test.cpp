@@ -20,6 +20,11 @@ TEST_CASE("Raft holds under random faults of every kind, with random seeds") {
   }
 }
 
+TEST_CASE("a timer that each refused vote restarts is seen in a whole run") {
+  const check::Flaw& flaw = *problem::find_flaw(problem(), "timer-any-rpc");
+  CHECK(breaks(problem(), {"RF-L7", "pestered", 1}, flaw.implementation));
+}
+
 TEST_CASE("a leader hands over without an election timeout") {
   const Scenario& handover = scenario_named(problem(), "handover");
   trace::Recorder recorder(trace::Detail::messages);

@@ -48,6 +48,11 @@ void Puppet::wait_for_next_act(RaftContext& context) const {
 void Puppet::handle(RaftContext& context, const NextOperation& /*timer*/) {
   Act act = acts[next_act++];
   act.message.change<PreVoteReply>([&](PreVoteReply& reply) { reply.asked_term = asked_term; });
+  act.message.change<AppendEntries>([&](AppendEntries& append) {
+    if (!appends) return;
+    append.prev_log_index = end_of(log).index;
+    append.prev_log_term = end_of(log).term;
+  });
   const auto* const candidacy = act.message.as<RequestVote>();
   const Term term = term_in(act.message);
   constexpr Duration late = 100ms;
@@ -73,7 +78,7 @@ void Puppet::on_message(RaftContext& context, NodeId from, const Message& messag
   const Term term = term_in(message);
   const bool is_pre_vote = message.is<PreVote>();
   if (term > current_term && !is_pre_vote) remember(context, term, std::nullopt);
-  give(*this, context, from, message);
+  if (term >= first_term || is_pre_vote) give(*this, context, from, message);
 }
 
 void Puppet::handle(RaftContext& context, NodeId from, const PreVote& message) {

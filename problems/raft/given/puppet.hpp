@@ -38,7 +38,9 @@ struct Puppet {
   Duration confirms_from{};
   Duration confirms_until{};
   Index confirms_to = std::numeric_limits<Index>::max();
-  bool hints = true;  // a refusal says where the logs part
+  bool hints = true;     // a refusal says where the logs part
+  Term first_term = 0;   // in earlier ones it neither votes nor confirms
+  bool appends = false;  // the entries of its acts stand behind its log, whatever that is by then
 
   // --- Its memory ---
   Term current_term = 0;
@@ -61,6 +63,6 @@ struct Puppet {
   void remember(RaftContext& context, Term term, std::optional<NodeId> vote);
 };
 DSYS_DESCRIBE(Puppet, acts, log, votes_until, confirms_from, confirms_until, confirms_to, hints,
-              current_term, voted_for, asked_term, next_act)
+              first_term, appends, current_term, voted_for, asked_term, next_act)
 
 }  // namespace dsys::raft

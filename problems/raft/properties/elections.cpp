@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <array>
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,73 +19,105 @@ namespace {
 // --- RF-S11 ---
 
 struct ElectedByAMajority {
+  struct Memory {
+    std::map<Term, std::set<NodeId>> voters;  // that it has heard in this life
+    std::optional<Term> won;
+  };
   const Electorate& electorate;
-  std::map<std::pair<NodeId, Term>, std::set<NodeId>> voters_for;  // that the candidate has heard
+  const Players& players;
+  std::map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
-    if (event.kind == EventKind::deliver) {
-      const auto* const reply = message_of<RequestVoteReply>(event);
-      const bool is_grant = reply != nullptr && reply->granted;
-      if (is_grant) voters_for[{event.node, reply->term}].insert(event.peer);
-      return std::nullopt;
+    if (is_crash(event)) memory_of.erase(event.node);
+    const auto* const reply = check::delivered<RequestVoteReply>(event);
+    if (reply != nullptr && reply->granted) {
+      memory_of[event.node].voters[reply->term].insert(event.peer);
     }
-    const auto* const elected = output_of<BecameLeader>(event);
-    if (elected == nullptr) return std::nullopt;
-    const std::size_t votes = voters_for[{event.node, elected->term}].size() + 1;
+    if (const auto* const elected = output_of<BecameLeader>(event)) {
+      return judge_elected(event.node, elected->term);
+    }
+    const auto* const append = check::sent<AppendEntries>(event);
+    if (append == nullptr || !players.has(event.node)) return std::nullopt;
+    if (votes_for(event.node, append->term) >= electorate.quorum()) return std::nullopt;
+    return fmt::format("{} sends an append in term {}, and has not won that term", event.node,
+                       append->term);
+  }
+
+  std::size_t votes_for(NodeId node, Term term) { return memory_of[node].voters[term].size() + 1; }
+
+  Reason judge_elected(NodeId node, Term term) {
+    if (std::exchange(memory_of[node].won, term) == term) {
+      return fmt::format("{} became leader of term {} a second time", node, term);
+    }
+    const std::size_t votes = votes_for(node, term);
     if (votes >= electorate.quorum()) return std::nullopt;
-    return fmt::format("{} became leader of term {} with {} of {} votes, its own included",
-                       event.node, elected->term, votes, electorate.servers.size());
+    return fmt::format("{} became leader of term {} with {} of {} votes, its own included", node,
+                       term, votes, electorate.servers.size());
   }
 };
 
 // --- RF-S12 ---
 
-// What a server confirmed or, as a leader, sent is in its log until a later leader replaces it;
-// what it sent may be lost in a crash, for a leader may write and send at once.
+// The latest request for a vote, by who is asked and who asks.
+struct VoteRequests {
+  static constexpr std::array heeds{EventKind::deliver};
+  std::map<std::pair<NodeId, NodeId>, RequestVote> latest;
+
+  void observe(const Event& event) {
+    if (const auto* const request = message_of<RequestVote>(event)) {
+      latest[{event.node, event.peer}] = *request;
+    }
+  }
+  const RequestVote* answered_by(const Event& event) const {
+    const auto found = latest.find({event.node, event.peer});
+    return found == latest.end() ? nullptr : &found->second;
+  }
+};
+
 struct BetterLogsWin {
-  struct Memory {
-    ShownLog confirmed;
-    ShownLog led;
-    Requests asked;
-  };
-  std::map<NodeId, Memory> memory_of;
+  const ShownLogs& logs;
+  const VoteRequests& requests;
+  const Players& players;
+  std::set<std::pair<NodeId, Term>> leaderships;  // with entries that nobody may have seen
 
   Reason observe(const Event& event) {
-    if (event.message == nullptr && !is_crash(event)) return std::nullopt;
-    Memory& memory = memory_of[event.node];
-    if (is_crash(event)) memory.led = {};
-    if (event.kind == EventKind::deliver) memory.asked.take(event);
-    if (event.kind != EventKind::send) return std::nullopt;
-    if (const auto* const append = message_of<AppendEntries>(event)) memory.led.take(*append);
-    const auto* const reply = message_of<AppendEntriesReply>(event);
-    if (reply != nullptr && reply->success) confirm(memory, memory.asked.appends[event.peer]);
-    const auto* const vote = message_of<RequestVoteReply>(event);
-    return vote != nullptr && vote->granted ? judge(memory, event) : std::nullopt;
-  }
-
-  static void confirm(Memory& memory, const AppendEntries& append) {
-    Index index = append.prev_log_index;
-    for (const Entry& entry : append.entries) {
-      ++index;
-      const bool has_other =
-          memory.led.entries.contains(index) && !memory.led.has(index, entry.term);
-      if (has_other) memory.led.cut_from(index);
+    if (const auto* const elected = output_of<BecameLeader>(event)) {
+      leaderships.insert({event.node, elected->term});
     }
-    memory.confirmed.take(append);
+    if (const auto* const own = check::sent<RequestVote>(event)) {
+      return judge_claim(event.node, {own->last_log_term, own->last_log_index});
+    }
+    if (const auto* const own = check::sent<PreVote>(event)) {
+      return judge_claim(event.node, {own->last_log_term, own->last_log_index});
+    }
+    const auto* const vote = check::sent<RequestVoteReply>(event);
+    return vote != nullptr && vote->granted ? judge_vote(event) : std::nullopt;
   }
 
-  static Reason judge(const Memory& memory, const Event& event) {
-    const auto asked = memory.asked.votes.find(event.peer);
-    if (asked == memory.asked.votes.end()) return std::nullopt;
-    const LogEnd candidate{asked->second.last_log_term, asked->second.last_log_index};
-    const LogEnd confirmed = memory.confirmed.end();
-    const LogEnd led = memory.led.end();
-    const LogEnd own = is_better(led, confirmed) ? led : confirmed;
+  Reason judge_claim(NodeId node, const LogEnd& claim) const {
+    if (!players.has(node)) return std::nullopt;
+    const LogEnd own = logs.of(node).least();
+    if (is_better(own, claim)) {
+      return fmt::format(
+          "{} says that its log ends at index {} of term {}, though it reaches index {} of term {}",
+          node, claim.index, claim.term, own.index, own.term);
+    }
+    const bool may_have = claim == LogEnd{} || leaderships.contains({node, claim.term}) ||
+                          logs.of(node).had.contains({claim.index, claim.term});
+    if (may_have) return std::nullopt;
+    return fmt::format("{} says that its log ends at index {} of term {}, which it never had", node,
+                       claim.index, claim.term);
+  }
+
+  Reason judge_vote(const Event& event) const {
+    const RequestVote* const request = requests.answered_by(event);
+    if (request == nullptr) return std::nullopt;
+    const LogEnd candidate{request->last_log_term, request->last_log_index};
+    const LogEnd own = logs.of(event.node).least();
     if (!is_better(own, candidate)) return std::nullopt;
     return fmt::format(
         "{} votes for {}, whose log ends at index {} of term {}, though its own reaches index {} "
-        "of "
-        "term {}",
+        "of term {}",
         event.node, event.peer, candidate.index, candidate.term, own.index, own.term);
   }
 };
@@ -92,45 +126,49 @@ struct BetterLogsWin {
 
 struct AnswersAreTrue {
   struct Memory {
-    Requests asked;
-    std::map<Term, std::set<NodeId>> votes;  // by its answers, requests and records
-    LogEnd best;                             // of the entries that it has had
+    std::map<Term, std::set<NodeId>> votes;     // by its answers, requests and records
+    std::set<std::pair<Term, NodeId>> suitors;  // who has stood or led, as far as it has heard
+    std::optional<Term> term_of_input;          // of the message that it handles
+    std::map<NodeId, Term> pre_asked_by;
     std::optional<Time> leader_heard_at;
   };
+  const ShownLogs& logs;
+  const VoteRequests& requests;
+  const Players& players;
   std::map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
     Memory& memory = memory_of[event.node];
-    if (event.record != nullptr) note_record(memory, event);
-    if (event.message == nullptr) return std::nullopt;
-    if (event.kind == EventKind::deliver) {
-      memory.asked.take(event);
-      if (const auto* const append = message_of<AppendEntries>(event)) {
-        note_entries(memory, *append);
-        memory.leader_heard_at = event.time;
-      }
-    }
+    if (event.kind == EventKind::timer) memory.term_of_input.reset();
+    if (event.kind == EventKind::deliver) learn(memory, event);
+    if (const auto* const state = record_of<HardState>(event)) note(memory, event.node, *state);
     return event.kind == EventKind::send ? judge(memory, event) : std::nullopt;
   }
 
-  static void note_record(Memory& memory, const Event& event) {
-    if (const auto* const state = record_of<HardState>(event)) {
-      if (state->voted_for) memory.votes[state->term].insert(*state->voted_for);
+  static void learn(Memory& memory, const Event& event) {
+    memory.term_of_input = term_of(*event.message);
+    if (const auto* const question = message_of<PreVote>(event)) {
+      memory.pre_asked_by[event.peer] = question->term;
     }
-    if (const auto* const appended = record_of<AppendEntry>(event)) {
-      note(memory, appended->index, appended->entry.term);
+    if (const auto* const request = message_of<RequestVote>(event)) {
+      memory.suitors.insert({request->term, event.peer});
     }
-  }
-  static void note(Memory& memory, Index index, Term term) {
-    if (is_better({term, index}, memory.best)) memory.best = {term, index};
-  }
-  static void note_entries(Memory& memory, const AppendEntries& append) {
-    Index index = append.prev_log_index;
-    for (const Entry& entry : append.entries) note(memory, ++index, entry.term);
+    if (const auto* const append = message_of<AppendEntries>(event)) {
+      memory.suitors.insert({append->term, event.peer});
+      memory.leader_heard_at = event.time;
+    }
   }
 
-  static Reason judge(Memory& memory, const Event& event) {
-    if (const auto* const append = message_of<AppendEntries>(event)) note_entries(memory, *append);
+  // A vote may be written and never sent. One that is only carried into a later term is none.
+  void note(Memory& memory, NodeId node, const HardState& state) const {
+    if (!state.voted_for) return;
+    const bool is_given = *state.voted_for == node
+                              ? memory.term_of_input != state.term
+                              : memory.suitors.contains({state.term, *state.voted_for});
+    if (is_given || !players.has(node)) memory.votes[state.term].insert(*state.voted_for);
+  }
+
+  Reason judge(Memory& memory, const Event& event) const {
     if (const auto* const own = message_of<RequestVote>(event)) {
       memory.votes[own->term].insert(event.node);
     }
@@ -138,98 +176,72 @@ struct AnswersAreTrue {
       return judge_vote(memory, event, *reply);
     }
     const auto* const reply = message_of<PreVoteReply>(event);
-    if (reply == nullptr) return std::nullopt;
-    const bool was_asked = memory.asked.pre_votes.contains(event.peer);
-    const Term asked = memory.asked.pre_votes[event.peer].term;
-    if (!was_asked || reply->asked_term == asked) return std::nullopt;
+    if (reply == nullptr || !players.has(event.node)) return std::nullopt;
+    const auto asked = memory.pre_asked_by.find(event.peer);
+    const bool fits = asked == memory.pre_asked_by.end() || reply->asked_term == asked->second;
+    if (fits) return std::nullopt;
     return fmt::format("{} was asked by {} for term {} and answers for term {}", event.node,
-                       event.peer, asked, reply->asked_term);
+                       event.peer, asked->second, reply->asked_term);
   }
 
-  static Reason judge_vote(Memory& memory, const Event& event, const RequestVoteReply& reply) {
-    if (!memory.asked.votes.contains(event.peer)) return std::nullopt;
-    const RequestVote& request = memory.asked.votes[event.peer];
+  Reason judge_vote(Memory& memory, const Event& event, const RequestVoteReply& reply) const {
+    const RequestVote* const request = requests.answered_by(event);
+    if (request == nullptr) return std::nullopt;
     if (reply.granted) memory.votes[reply.term].insert(event.peer);
     // Whoever hears a leader may refuse without a look at the request (thesis 4.2.3).
-    constexpr Duration leader_is_heard = 600ms;
     const bool hears_leader =
-        memory.leader_heard_at && event.time - *memory.leader_heard_at < leader_is_heard;
+        memory.leader_heard_at && event.time - *memory.leader_heard_at < beyond_any_timeout;
     if (hears_leader) return std::nullopt;
-    if (reply.term < request.term) {
+    if (reply.term < request->term) {
       return fmt::format("{} was asked by {} in term {} and answers in term {}", event.node,
-                         event.peer, request.term, reply.term);
+                         event.peer, request->term, reply.term);
     }
-    const std::set<NodeId>& votes = memory.votes[request.term];
+    const std::set<NodeId>& votes = memory.votes[request->term];
     const bool has_voted = votes.size() > votes.count(event.peer);
     const bool is_better_itself =
-        is_better(memory.best, {request.last_log_term, request.last_log_index});
-    const bool may_refuse = has_voted || is_better_itself || reply.term > request.term;
+        is_better(logs.of(event.node).best, {request->last_log_term, request->last_log_index});
+    const bool may_refuse = has_voted || is_better_itself || reply.term > request->term;
     if (reply.granted || may_refuse) return std::nullopt;
     return fmt::format(
         "{} refuses {} its vote of term {}, though it has given it to nobody else and has no "
-        "better "
-        "log",
-        event.node, event.peer, request.term);
+        "better log",
+        event.node, event.peer, request->term);
   }
 };
 
 // --- RF-S19 ---
 
 struct ConfirmationsAreTrue {
-  struct Memory {
-    Requests asked;
-    std::set<std::pair<Index, Term>> had;  // it has had these entries, or may have
-    ShownLog confirmed;                    // and not replaced since
-  };
-  std::map<NodeId, Memory> memory_of;
+  static constexpr std::array heeds{EventKind::send};
+  const Appends& appends;
+  const ShownLogs& logs;
 
-  Reason observe(const Event& event) {
-    Memory& memory = memory_of[event.node];
-    if (const auto* const appended = record_of<AppendEntry>(event)) {
-      memory.had.insert({appended->index, appended->entry.term});
-    }
-    if (event.message == nullptr) return std::nullopt;
-    if (event.kind == EventKind::deliver) memory.asked.take(event);
-    const bool passes = event.kind == EventKind::deliver || event.kind == EventKind::send;
-    if (const auto* const append = message_of<AppendEntries>(event)) {
-      if (passes) note_entries(memory, *append);
-    }
-    const auto* const reply = message_of<AppendEntriesReply>(event);
-    const bool answers = reply != nullptr && event.kind == EventKind::send &&
-                         memory.asked.appends.contains(event.peer);
-    if (!answers) return std::nullopt;
-    const AppendEntries& request = memory.asked.appends[event.peer];
-    return reply->success ? judge_success(memory, event, request, reply->match_index)
-                          : judge_refusal(memory, event, request, reply->term);
+  Reason observe(const Event& event) const {
+    const AppendEntries* const request = appends.answered_by(event);
+    if (request == nullptr) return std::nullopt;
+    const AppendEntriesReply& reply = *message_of<AppendEntriesReply>(event);
+    return reply.success ? judge_success(event.node, *request, reply.match_index)
+                         : judge_refusal(event.node, *request, reply.term);
   }
 
-  static void note_entries(Memory& memory, const AppendEntries& append) {
-    Index index = append.prev_log_index;
-    for (const Entry& entry : append.entries) memory.had.insert({++index, entry.term});
-  }
-
-  static Reason judge_refusal(const Memory& memory, const Event& event,
-                              const AppendEntries& request, Term term) {
-    const bool has_it = memory.confirmed.has(request.prev_log_index, request.prev_log_term);
+  Reason judge_refusal(NodeId node, const AppendEntries& request, Term term) const {
+    const bool has_it = logs.of(node).confirmed.has(request.prev_log_index, request.prev_log_term);
     const bool is_needless = term == request.term && has_it;
     if (!is_needless) return std::nullopt;
     return fmt::format("{} refuses what stands behind index {} of term {}, though it has that",
-                       event.node, request.prev_log_index, request.prev_log_term);
+                       node, request.prev_log_index, request.prev_log_term);
   }
 
-  static Reason judge_success(Memory& memory, const Event& event, const AppendEntries& request,
-                              Index match_index) {
+  Reason judge_success(NodeId node, const AppendEntries& request, Index match_index) const {
     const Index index = request.prev_log_index;
-    const bool lacks_it = index > 0 && !memory.had.contains({index, request.prev_log_term});
+    const bool lacks_it = index > 0 && !logs.of(node).had.contains({index, request.prev_log_term});
     if (lacks_it) {
-      return fmt::format("{} says that it has index {} of term {}, which it never had", event.node,
-                         index, request.prev_log_term);
+      return fmt::format("{} says that it has index {} of term {}, which it never had", node, index,
+                         request.prev_log_term);
     }
-    memory.confirmed.take(request);
-    const Index verified = index + request.entries.size();
-    if (match_index == verified) return std::nullopt;
-    return fmt::format("{} was shown the log up to index {} and confirms index {}", event.node,
-                       verified, match_index);
+    if (match_index == last_index_in(request)) return std::nullopt;
+    return fmt::format("{} was shown the log up to index {} and confirms index {}", node,
+                       last_index_in(request), match_index);
   }
 };
 
@@ -308,12 +320,13 @@ std::vector<Property> election_properties() {
   return {
       check::always<ElectedByAMajority>(
           {"RF-S11", "Votes of a majority",
-           "Whoever becomes leader of a term has heard votes of that term from more than half "
-           "of the servers, its own included.",
+           "Whoever becomes leader of a term, once, or sends appends in it has heard votes of that "
+           "term from more than half of the servers, its own included.",
            "Raft paper 5.2"}),
       check::always<BetterLogsWin>(
           {"RF-S12", "Up-to-date rule",
-           "A server votes for nobody whose log is behind what it has confirmed or sent itself.",
+           "A server votes for nobody whose log is behind what it has confirmed or sent itself, "
+           "and a candidate says truly where its log ends.",
            "Raft paper 5.4.1"}),
       check::always<AnswersAreTrue>(
           {"RF-S15", "True answers",

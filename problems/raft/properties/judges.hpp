@@ -22,6 +22,8 @@ std::vector<Property> election_properties();
 std::vector<Property> promise_properties();
 std::vector<Property> liveness_properties();
 std::vector<Property> leadership_properties();
+std::vector<Property> timing_properties();
+std::vector<Property> candidacy_properties();
 Property linearizable_clients();
 
 // The sender's own term in a message between servers. A pre-vote carries one that its sender is

@@ -55,7 +55,8 @@ struct LeaderIsNotDeposed {
   Contact hear_it;
   Contact heard_by_it;
   Time last_append{};
-  bool may_go = false;             // it hands over, or has heard of a later term
+  bool may_go = false;             // it has heard of a later term
+  bool hands_over = false;         // so it may grant a pre-vote
   std::set<NodeId> told_to_stand;  // by a leader that hands over
   std::optional<Disruption> challenge;
   std::optional<Disruption> resignation;
@@ -99,7 +100,7 @@ struct LeaderIsNotDeposed {
   }
 
   void look_at_leader(const Event& event) {
-    if (message_of<TimeoutNow>(event) != nullptr) may_go = true;
+    if (message_of<TimeoutNow>(event) != nullptr) hands_over = true;
     const auto* const append = message_of<AppendEntries>(event);
     if (append != nullptr && append->term == term) {
       last_append = event.time;
@@ -108,7 +109,7 @@ struct LeaderIsNotDeposed {
     const auto* const reply = message_of<PreVoteReply>(event);
     const bool wants_another = message_of<PreVote>(event) != nullptr ||
                                message_of<RequestVote>(event) != nullptr ||
-                               (reply != nullptr && reply->granted);
+                               (reply != nullptr && reply->granted && !hands_over);
     if (!wants_another || may_go || !heard_by_it.makes(electorate.quorum(), last_append)) return;
     resignation = {term, fmt::format("the leader of term {}, {}, had given up although a majority "
                                      "answered it",
@@ -121,7 +122,7 @@ struct LeaderIsNotDeposed {
     term = new_term;
     hear_it = heard_by_it = {};
     last_append = {};
-    may_go = false;
+    may_go = hands_over = false;
     told_to_stand.clear();
     resignation.reset();
     if (!disruption || disruption->term > new_term) return std::nullopt;
@@ -140,6 +141,7 @@ struct DeafLeadersStepDown {
   };
   const Calm& calm;
   const Electorate& electorate;
+  const Standings& standings;
   std::map<NodeId, Leadership> leadership_of;
 
   Reason observe(const Event& event) {
@@ -155,6 +157,13 @@ struct DeafLeadersStepDown {
     const bool leads =
         append != nullptr && event.kind == EventKind::send && append->term == found->second.term;
     return leads ? judge(found->second, event) : std::nullopt;
+  }
+
+  Duration waits_for() const {
+    const bool is_owed = std::ranges::any_of(leadership_of, [&](const auto& one) {
+      return standings.leads(one.first) && one.second.answered_at <= calm.since();
+    });
+    return is_owed && electorate.quorum() > 1 ? deaf_for : Duration{};
   }
 
   void hear(Leadership& leadership, const Event& event) const {

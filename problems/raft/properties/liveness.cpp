@@ -69,6 +69,10 @@ struct SomebodyLeads {
     return judge(ending.time);
   }
 
+  Duration waits_for() const {
+    return has_majority(calm) && last_seen <= calm.since() ? leader_within : Duration{};
+  }
+
   Reason judge(Time now) const {
     const bool leads_itself = is_alone(calm) && last_seen > calm.since();
     const Time begin = std::max(calm.since(), last_seen);
@@ -103,6 +107,11 @@ struct CommandsAreAnswered {
     return judge(ending.time);
   }
 
+  Duration waits_for() const {
+    const bool is_owed = !outstanding.empty() && has_majority(calm) && calm.links_are_whole();
+    return is_owed ? answer_within : Duration{};
+  }
+
   Reason judge(Time now) const {
     if (!has_majority(calm) || !calm.links_are_whole()) return std::nullopt;
     for (const auto& [client, asked] : outstanding) {
@@ -126,6 +135,16 @@ struct FollowersCatchUp {
     if (is_crash(event)) applied_at[event.node].clear();
     if (output_of<Applied>(event) != nullptr) applied_at[event.node].push_back(event.time);
     return std::nullopt;
+  }
+
+  Duration waits_for() const {
+    const auto lags = [&](NodeId server) {
+      const std::size_t done = check::value_at(applied_at, server).size();
+      return is_under_test(server) && std::ranges::any_of(applied_at, [&](const auto& other) {
+               return other.second.size() > done;
+             });
+    };
+    return is_whole(calm) && std::ranges::any_of(calm.members(), lags) ? leader_within : Duration{};
   }
 
   // Everything that a server applied early enough before the end is applied everywhere.

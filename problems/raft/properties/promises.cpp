@@ -32,7 +32,8 @@ std::optional<Index> committed_by(const Event& event) {
 struct Counting {
   Index known_committed = 0;  // told by leaders that had verified its log, or counted before
   bool leads = false;
-  Term term = 0;  // in which it leads
+  Term term = 0;     // in which it leads
+  Term sent_in = 0;  // its first append may leave before it says that it leads
   std::map<Index, Term> sent;
   std::map<NodeId, Index> confirmed_by;
 
@@ -41,12 +42,11 @@ struct Counting {
     if (const auto* const elected = output_of<BecameLeader>(event)) {
       leads = true;
       term = elected->term;
-      sent.clear();
       confirmed_by.clear();
     }
     if (const auto* const append = message_of<AppendEntries>(event)) {
       if (event.kind == EventKind::deliver) hear(*append);
-      if (event.kind == EventKind::send && leads && append->term == term) show(*append);
+      if (event.kind == EventKind::send) show(*append);
     }
     const auto* const reply = message_of<AppendEntriesReply>(event);
     const bool counts = reply != nullptr && event.kind == EventKind::deliver && reply->success &&
@@ -61,6 +61,7 @@ struct Counting {
     if (append.term > term) leads = false;
   }
   void show(const AppendEntries& append) {
+    if (std::exchange(sent_in, append.term) != append.term) sent.clear();
     if (append.prev_log_index > 0) sent[append.prev_log_index] = append.prev_log_term;
     Index index = append.prev_log_index;
     for (const Entry& entry : append.entries) sent[++index] = entry.term;
@@ -183,9 +184,9 @@ struct DiskComesFirst {
   struct Memory {
     Disk disk;
     Counting counting;
-    Requests asked;
   };
   const Electorate& electorate;
+  const Appends& appends;
   std::map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
@@ -194,7 +195,6 @@ struct DiskComesFirst {
     if (event.record != nullptr) memory.disk.pending.emplace_back(SharedValue(event.record));
     if (event.kind == EventKind::sync) memory.disk.sync();
     if (event.kind == EventKind::power_loss) memory.disk.pending.clear();
-    if (event.kind == EventKind::deliver) memory.asked.take(event);
     if (auto reason = judge_own_copy(memory, event)) return reason;
     return event.kind == EventKind::send ? judge_message(memory, event) : std::nullopt;
   }
@@ -213,7 +213,7 @@ struct DiskComesFirst {
                        *committed);
   }
 
-  static Reason judge_message(const Memory& memory, const Event& event) {
+  Reason judge_message(const Memory& memory, const Event& event) const {
     if (const auto* const vote = message_of<RequestVote>(event)) {
       if (memory.disk.votes.contains({vote->term, event.node})) return std::nullopt;
       return fmt::format("{} stands in term {} before its disk has its vote for itself", event.node,
@@ -228,9 +228,9 @@ struct DiskComesFirst {
     const auto* const reply = message_of<AppendEntriesReply>(event);
     if (reply == nullptr) return std::nullopt;
     if (auto reason = judge_term(memory, event.node, reply->term)) return reason;
-    const auto asked = memory.asked.appends.find(event.peer);
-    const bool confirms = reply->success && asked != memory.asked.appends.end();
-    return confirms ? judge_entries(memory, event.node, asked->second) : std::nullopt;
+    const AppendEntries* const request = appends.answered_by(event);
+    const bool confirms = reply->success && request != nullptr;
+    return confirms ? judge_entries(memory, event.node, *request) : std::nullopt;
   }
 
   static Reason judge_term(const Memory& memory, NodeId node, Term term) {
@@ -239,11 +239,14 @@ struct DiskComesFirst {
   }
 
   static Reason judge_entries(const Memory& memory, NodeId node, const AppendEntries& append) {
+    const auto judge_entry = [&](Index at, Term term) -> Reason {
+      if (at == 0 || memory.disk.entries.contains({at, term})) return std::nullopt;
+      return fmt::format("{} confirms index {} of term {} before its disk has it", node, at, term);
+    };
     Index index = append.prev_log_index;
+    if (auto reason = judge_entry(index, append.prev_log_term)) return reason;
     for (const Entry& entry : append.entries) {
-      if (memory.disk.entries.contains({++index, entry.term})) continue;
-      return fmt::format("{} confirms index {} of term {} before its disk has it", node, index,
-                         entry.term);
+      if (auto reason = judge_entry(++index, entry.term)) return reason;
     }
     if (!memory.disk.cuts_its_log()) return std::nullopt;
     return fmt::format("{} confirms index {} before its disk knows what was deleted", node, index);
@@ -268,8 +271,11 @@ struct AppliedFor {
   }
 };
 
+std::string result_text(const Result& value) {
+  return value ? std::to_string(*value) : "nothing";
+}
+
 struct ReadsAreConfirmed {
-  using AnswerName = std::pair<std::pair<NodeId, NodeId>, std::pair<Term, Round>>;
   struct Heard {
     std::int64_t sent_at = 0;  // the moment at which the answer left
     Term term = 0;
@@ -277,8 +283,10 @@ struct ReadsAreConfirmed {
   struct Read {
     std::int64_t asked_at = 0;
     Command command;
+    std::set<Result> values;  // that its key has had since, as far as a leader knew all before
   };
   struct Memory {
+    StateMachine machine;
     std::map<NodeId, Heard> latest;  // answers of followers
     std::map<NodeId, Read> reads;    // of clients
     std::optional<Term> led;         // the latest term in which it leads
@@ -287,29 +295,41 @@ struct ReadsAreConfirmed {
   const Electorate& electorate;
   const AppliedFor& applied_for;
   std::map<NodeId, Memory> memory_of;
-  std::map<AnswerName, std::int64_t> left_at;  // the first such answer
+  std::map<const AnyValue*, std::int64_t> left_at;  // a message arrives at the address it left with
   std::int64_t moments = 0;
 
   Reason observe(const Event& event) {
     ++moments;
     Memory& memory = memory_of[event.node];
     if (is_crash(event)) memory = {};
-    if (const auto* const applied = output_of<Applied>(event)) memory.applied_term = applied->term;
+    if (const auto* const applied = output_of<Applied>(event)) apply(memory, *applied);
     if (const auto* const elected = output_of<BecameLeader>(event)) memory.led = elected->term;
     if (event.kind == EventKind::deliver) learn(memory, event);
     if (event.kind != EventKind::send) return std::nullopt;
-    if (const auto* const reply = message_of<AppendEntriesReply>(event)) {
-      left_at[{{event.node, event.peer}, {reply->term, reply->round}}] = moments;
-    }
+    if (message_of<AppendEntriesReply>(event) != nullptr) left_at[event.message] = moments;
     const auto* const answer = message_of<ClientReply>(event);
     const bool is_ok = answer != nullptr && answer->status == Status::ok;
     return is_ok ? judge(memory, event, *answer) : std::nullopt;
   }
 
+  static void apply(Memory& memory, const Applied& applied) {
+    memory.applied_term = applied.term;
+    note_values(memory);
+    const Command& command = applied.command;
+    const bool is_new = command.serial > memory.machine.session_of(command.client).serial;
+    if (is_new) memory.machine.apply(command);
+    note_values(memory);
+  }
+  static void note_values(Memory& memory) {
+    if (!memory.led || memory.applied_term < *memory.led) return;
+    for (auto& [client, read] : memory.reads) {
+      read.values.insert(memory.machine.value_of(read.command.key));
+    }
+  }
+
   void learn(Memory& memory, const Event& event) {
     if (const auto* const reply = message_of<AppendEntriesReply>(event)) {
-      // Of several alike the last: it is taken for the one that arrives.
-      const auto left = left_at.find({{event.peer, event.node}, {reply->term, reply->round}});
+      const auto left = left_at.find(event.message);
       if (left == left_at.end()) return;
       Heard& heard = memory.latest[event.peer];
       if (left->second > heard.sent_at) heard = {left->second, reply->term};
@@ -318,7 +338,8 @@ struct ReadsAreConfirmed {
     if (request == nullptr || request->command.operation != Operation::get) return;
     Read& read = memory.reads[event.peer];
     const bool is_known = read.asked_at > 0 && read.command.serial >= request->command.serial;
-    if (!is_known) read = {moments, request->command};
+    if (!is_known) read = {moments, request->command, {}};
+    note_values(memory);
   }
 
   Reason judge(const Memory& memory, const Event& event, const ClientReply& answer) const {
@@ -341,10 +362,18 @@ struct ReadsAreConfirmed {
           event.node, event.peer, confirmations, electorate.servers.size());
     }
     const bool knows_all = memory.applied_term >= *memory.led;
-    if (knows_all) return std::nullopt;
+    if (knows_all) return judge_value(found->second, event, answer.value);
     return fmt::format(
         "{} answers a read of {} before it has committed an entry of its own term {}", event.node,
         event.peer, *memory.led);
+  }
+
+  static Reason judge_value(const Read& read, const Event& event, const Result& value) {
+    if (read.values.contains(value)) return std::nullopt;
+    return fmt::format(
+        "{} tells {} that {} is {}, which is not what the entries give that were committed when "
+        "the read came, or since",
+        event.node, event.peer, read.command.key, result_text(value));
   }
 };
 
@@ -371,17 +400,14 @@ struct AnswersWereApplied {
           applied->command.serial == answer.serial && applied->result != answer.value;
       if (!is_other) return std::nullopt;
       return fmt::format("{} tells {} that command {} gave {}, but it gave {}", event.node,
-                         event.peer, answer.serial, text_of(answer.value),
-                         text_of(applied->result));
+                         event.peer, answer.serial, result_text(answer.value),
+                         result_text(applied->result));
     }
     const auto asked = reads.find({event.node, event.peer});
     const bool is_read = asked != reads.end() && asked->second.contains(answer.serial);
     if (is_read) return std::nullopt;  // RF-S17 and RF-S8 judge that
     return fmt::format("{} tells {} that command {} is done, and has not applied it", event.node,
                        event.peer, answer.serial);
-  }
-  static std::string text_of(const Result& value) {
-    return value ? std::to_string(*value) : "nothing";
   }
 };
 

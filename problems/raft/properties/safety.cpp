@@ -2,7 +2,8 @@
 // commit indexes are not seen; what they must be follows from what is sent and applied.
 //
 // elections.cpp and promises.cpp have RF-S11 to RF-S20, liveness.cpp RF-L1 to RF-L3 and the
-// sometimes-properties, leadership.cpp RF-L4 to RF-L6.
+// sometimes-properties, leadership.cpp RF-L4 to RF-L6, timing.cpp RF-L7 to RF-L9, candidacy.cpp
+// RF-L10 and RF-L11.
 #include "problems/raft/parts.hpp"
 
 #include "problems/raft/properties/judges.hpp"
@@ -275,7 +276,7 @@ struct PromisesSurvive {
     if (reply == nullptr) return std::nullopt;
     const AppendEntries& request = memory.asked_by[event.peer];
     if (reply->success) {
-      keep(memory, request);
+      keep(memory, request, reply->match_index);
       return std::nullopt;
     }
     return reply->term == request.term ? judge_refusal(memory, event, request) : std::nullopt;
@@ -302,9 +303,11 @@ struct PromisesSurvive {
                        known->second.candidate, term, candidate);
   }
 
-  static void keep(Memory& memory, const AppendEntries& request) {
+  // The answer may be for an earlier request, so no further than it says.
+  static void keep(Memory& memory, const AppendEntries& request, Index match_index) {
     Index index = request.prev_log_index;
     for (const Entry& entry : request.entries) {
+      if (index >= match_index) return;
       const auto [known, is_first] =
           memory.stored.try_emplace(++index, Stored{entry.term, memory.crashes});
       if (is_first || known->second.term == entry.term) continue;
@@ -449,7 +452,8 @@ std::vector<Property> safety_properties() {
 
 std::vector<Property> properties() {
   return check::in_order({safety_properties(), election_properties(), promise_properties(),
-                          liveness_properties(), leadership_properties()});
+                          liveness_properties(), leadership_properties(), timing_properties(),
+                          candidacy_properties()});
 }
 
 }  // namespace dsys::raft
