@@ -140,9 +140,12 @@ Cast log_cast(const Implementation& players, unsigned nodes, const Play& play) {
   check_fits(play, lineup);
   const std::vector<Given> given = configs_of(play, lineup);
   Cast cast = clients_of(play, lineup, given);
+  // Where heartbeats are rarer, those who wait for them wait longer.
+  const Duration slower_by = play.config.heartbeat_interval - QueueConfig{}.heartbeat_interval;
   Controller controller = play.controller;
   controller.brokers = lineup.brokers;
   controller.partitions = play.config.partitions;
+  controller.broker_timeout += slower_by;
   controller.listeners = lineup.producers;
   for (const NodeId name : lineup.consumers) controller.listeners.push_back(name);
   controller.listeners.push_back(reader_name);
@@ -157,6 +160,7 @@ Cast log_cast(const Implementation& players, unsigned nodes, const Play& play) {
   if (!lineup.consumers.empty()) {
     Coordinator coordinator = play.coordinator;
     coordinator.partitions = play.config.partitions;
+    coordinator.session_timeout += slower_by;
     cast.push_back({coordinator_name, factory_of<QueueProtocol>(coordinator)});
     cast.push_back({store_name, factory_of<QueueProtocol>(play.store)});
   }
@@ -215,7 +219,7 @@ constexpr std::string_view client_form =
 constexpr std::string_view config_form =
     "partitions:1..25 name buffer_max:1.. request_timeout poll_interval:1ms.. "
     "commit_interval:1ms.. min_isr:1..25 replica_lag_max:1ms.. fetch_interval:1ms.. "
-    "entries_max:1..";
+    "entries_max:1.. heartbeat_interval:1ms.. retry_pause attempts_max:1.. in_flight_max:1..";
 
 std::vector<problem::CastWord> log_words() {
   using problem::word;

@@ -297,7 +297,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
      .detour = behind<QueueProtocol, Unnumbered<Acks::all>>},
     {.id = "queue.acks-one",
      .story = "It is enough that the leader has the record: the next leader never had it.",
-     .exposures = {{"QU-S1", "acknowledged", 1}},
+     .exposures = {{"QU-S1", "acknowledged", 1}, {"QU-S14", "acknowledged", 1}},
      .detour = behind<QueueProtocol, Unnumbered<Acks::leader>>},
     {.id = "queue.zombie-producer",
      .story = "A new instance begins under a name of its own: the old one goes on beside it.",

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -99,13 +100,23 @@ std::vector<live::SetAside> not_played_on_kafka() {
       if (line.text == "test broker") of_brokers.push_back(one.name);
     }
   }
-  return {{of_brokers, "the broker is under test there, and here Kafka is the broker"},
-          {{"acknowledged", "few-in-sync", "queue.acks-one"}, "it takes three brokers"},
-          {{"visibility", "queue.visibility-too-short"}, "its queue is no log"},
-          {{"transaction", "queue.no-transaction", "queue.read-uncommitted"},
-           "dsys does not speak the transactions of Kafka's protocol"},
-          {{"queue.no-commit", "queue.commit-off-by-one"},
-           "only a limit of time tells a commit that is missing from one that is late"}};
+  std::vector<live::SetAside> all{
+      {of_brokers, "the broker is under test there, and here Kafka is the broker"},
+      {{"acknowledged", "few-in-sync", "queue.acks-one"}, "it takes three brokers"},
+      {{"visibility", "queue.visibility-too-short"}, "its queue is no log"},
+      {{"transaction", "queue.no-transaction", "queue.read-uncommitted"},
+       "dsys does not speak the transactions of Kafka's protocol"},
+      {{"queue.no-commit", "queue.commit-off-by-one"},
+       "only a limit of time tells a commit that is missing from one that is late"}};
+  std::vector<std::string_view> others;
+  for (const Scenario& one : problem().scenarios) {
+    const bool has_reason = std::any_of(all.begin(), all.end(), [&](const live::SetAside& some) {
+      return std::find(some.names.begin(), some.names.end(), one.name) != some.names.end();
+    });
+    if (!has_reason && !is_staged(one.name)) others.push_back(one.name);
+  }
+  all.push_back({others, "it is timed for the simulated brokers and coordinator"});
+  return all;
 }
 
 std::vector<live::RealFlaw> flaws_on_kafka() {

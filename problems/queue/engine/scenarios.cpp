@@ -134,6 +134,11 @@ Staging staging_of(std::string_view scenario) {
   return {scenario};
 }
 
+bool is_staged(std::string_view scenario) {
+  return std::any_of(stagings.begin(), stagings.end(),
+                     [scenario](const Staging& one) { return one.scenario == scenario; });
+}
+
 std::vector<Scenario> scenarios_for_kafka() {
   std::vector<Scenario> all = problem().scenarios;
   for (const Staging& staging : stagings) {

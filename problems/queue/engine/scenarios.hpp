@@ -22,6 +22,7 @@ struct Staging {
   bool tells_commits = false;
 };
 Staging staging_of(std::string_view scenario);
+bool is_staged(std::string_view scenario);  // Kafka can play it
 
 // All of the problem; those that Kafka can play are changed for it.
 std::vector<Scenario> scenarios_for_kafka();

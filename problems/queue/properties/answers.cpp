@@ -22,27 +22,76 @@ struct Acknowledged {
   using Line = std::tuple<NodeId, Partition, ProducerId, ProducerEpoch>;
   std::map<Line, std::set<std::pair<Sequence, Number>>> open{};
   std::set<Number> stored{};
+  std::set<std::pair<Line, Sequence>> hasty{};  // were last sent with `acks` leader
+  std::map<Line, std::set<std::pair<Sequence, Number>>> unsafe{};  // only the leader has them
 
   void observe(const Event& event) {
     if (const auto* const one = sent<Produce>(event)) {
-      open[line_of(event.node, one->partition, one->origin)].emplace(one->origin.sequence,
-                                                                     one->record.number);
+      const Line line = line_of(event.node, one->partition, one->origin);
+      open[line].emplace(one->origin.sequence, one->record.number);
+      hasty.erase({line, one->origin.sequence});
+      if (one->acks == Acks::leader) hasty.emplace(line, one->origin.sequence);
     }
     const auto* const reply = delivered<ProduceReply>(event);
     if (reply == nullptr || reply->status != Status::ok) return;
-    auto& line = open[line_of(event.node, reply->partition, reply->origin)];
-    while (!line.empty() && line.begin()->first <= reply->origin.sequence) {
-      stored.insert(line.extract(line.begin()).value().second);
+    const Line line = line_of(event.node, reply->partition, reply->origin);
+    const Sequence last = reply->origin.sequence;
+    const bool is_hasty = hasty.contains({line, last});
+    auto& records = open[line];
+    while (!records.empty() && records.begin()->first <= last) {
+      const auto record = records.extract(records.begin()).value();
+      if (stored.insert(record.second).second && is_hasty) unsafe[line].insert(record);
     }
+    if (!is_hasty)
+      std::erase_if(unsafe[line], [last](const auto& one) { return one.first <= last; });
+  }
+  bool is_unsafe(Number number) const {
+    return std::any_of(unsafe.begin(), unsafe.end(), [number](const auto& line) {
+      return std::any_of(line.second.begin(), line.second.end(),
+                         [number](const auto& one) { return one.second == number; });
+    });
   }
   static Line line_of(NodeId node, Partition partition, const Origin& origin) {
     return {node, partition, origin.producer, origin.epoch};
   }
 };
 
+// What each producer has refused, or has to refuse, in its present life.
+struct Refused {
+  struct Producer {
+    std::set<std::pair<ProducerId, ProducerEpoch>> used{};
+    std::optional<Time> fenced_at{};  // when a broker said so, of one of these
+    std::map<Number, unsigned> come{};
+    std::map<Number, Status> never_to_send{};
+  };
+  std::map<NodeId, Producer> all{};
+
+  void observe(const Event& event) {
+    if (check::is_crash(event)) {
+      all.erase(event.node);
+    } else if (const auto* const produce = sent<Produce>(event)) {
+      all[event.node].used.emplace(produce->origin.producer, produce->origin.epoch);
+    } else if (const auto* const reply = delivered<ProduceReply>(event)) {
+      Producer& one = all[event.node];
+      const bool is_own = one.used.contains({reply->origin.producer, reply->origin.epoch});
+      if (is_own && reply->status == Status::fenced && !one.fenced_at) one.fenced_at = event.time;
+    } else if (const auto* const publish = delivered<Publish>(event)) {
+      Producer& one = all[event.node];
+      one.never_to_send.erase(publish->number);
+      const bool is_new = ++one.come[publish->number] == 1;
+      if (is_new && one.fenced_at) one.never_to_send[publish->number] = Status::fenced;
+    } else if (const auto* const answer = sent<Published>(event)) {
+      Producer& one = all[event.node];
+      const bool is_final = answer->status == Status::full && one.come[answer->number] == 1;
+      if (is_final) one.never_to_send[answer->number] = Status::full;
+    }
+  }
+};
+
 struct ClientsHearTheTruth {
   const Roles& roles;
   const Acknowledged& acknowledged;
+  const Refused& refused;
   std::map<NodeId, Life> lives{};                    // that producers have told of
   std::map<ProducerId, InitProducerReply> latest{};  // of each name the highest epoch
 
@@ -54,13 +103,34 @@ struct ClientsHearTheTruth {
       if (named->epoch >= known.epoch) known = *named;
     } else if (const auto* const answer = sent<Published>(event)) {
       return judge(event.node, *answer);
+    } else if (const auto* const produce = sent<Produce>(event)) {
+      return judge_sent(event.node, produce->record.number);
     }
     return std::nullopt;
+  }
+  Reason judge_sent(NodeId node, Number number) const {
+    const auto& never = value_at(refused.all, node).never_to_send;
+    const auto found = never.find(number);
+    if (found == never.end()) return std::nullopt;
+    return fmt::format("{} sends record {} to a broker, {}", node, number,
+                       found->second == Status::full
+                           ? "and has told its client that there is no room for it"
+                           : "and had heard before that it is fenced");
+  }
+  bool has_copies() const {
+    return std::count_if(roles.all.begin(), roles.all.end(),
+                         [](const auto& one) { return one.second.role == Role::broker; }) > 1;
   }
   Reason judge(NodeId node, const Published& answer) const {
     if (answer.status == Status::ok && !acknowledged.stored.contains(answer.number)) {
       return fmt::format("{} says that record {} is stored, and no broker has told it so", node,
                          answer.number);
+    }
+    const bool is_hasty = answer.status == Status::ok && is_under_test(node) && has_copies() &&
+                          acknowledged.is_unsafe(answer.number);
+    if (is_hasty) {
+      return fmt::format("{} says that record {} is stored, and has waited for the leader only",
+                         node, answer.number);
     }
     if (answer.status != Status::fenced) return std::nullopt;
     const auto life = lives.find(node);
@@ -93,6 +163,7 @@ struct BuffersHaveAnEnd {
   const Roles& roles;
   const Progress& progress;
   const Acknowledged& acknowledged;
+  const Refused& refused;
   std::map<std::pair<NodeId, Partition>, std::set<Offset>> held{};  // by consumers
   std::map<NodeId, Accepted> producers{};
 
@@ -112,8 +183,9 @@ struct BuffersHaveAnEnd {
     const QueueConfig* const config = roles.with(event.node, Role::producer);
     const auto line = Acknowledged::line_of(event.node, produce.partition, produce.origin);
     const std::size_t open = value_at(acknowledged.open, line).size();
-    const bool is_fine =
-        config == nullptr || produce.origin.producer == 0 || open <= config->in_flight_max;
+    const bool is_fenced = value_at(refused.all, event.node).fenced_at.has_value();  // see QU-S14
+    const bool is_fine = config == nullptr || produce.origin.producer == 0 || is_fenced ||
+                         open <= config->in_flight_max;
     if (is_fine) return std::nullopt;
     return fmt::format("{} has {} records of partition {} under way, and may have {}", event.node,
                        open, produce.partition, config->in_flight_max);
@@ -153,8 +225,10 @@ struct BuffersHaveAnEnd {
 // --- QU-L4 ---
 
 struct ClientsAreAnswered {
+  static constexpr Duration soon = 300ms;  // for what needs nobody else, or only one answer
   const check::Calm& calm;
   const Disaster& disaster;
+  const Refused& refused;
   std::map<Number, std::pair<NodeId, Time>> open{};
 
   Reason observe(const Event& event) {
@@ -165,12 +239,41 @@ struct ClientsAreAnswered {
     if (const auto* const publish = delivered<Publish>(event)) {
       open.try_emplace(publish->number, event.node, event.time);
     }
-    if (const auto* const answer = sent<Published>(event)) open.erase(answer->number);
+    if (const auto* const answer = sent<Published>(event)) {
+      reason = judge_answer(event.node, *answer);
+      open.erase(answer->number);
+    }
     return reason;
   }
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Duration waits_for() const {
+    return open.empty() || disaster.has_happened ? Duration{} : done_within;
+  }
 
+  // A producer may give up on a record while something is wrong, but not on all that come later.
+  Reason judge_answer(NodeId node, const Published& answer) const {
+    const auto asked = open.find(answer.number);
+    const bool is_calm =
+        asked != open.end() && all_are_well(calm) && asked->second.second - calm.since() > soon;
+    const bool is_usual = answer.status == Status::ok || answer.status == Status::full ||
+                          answer.status == Status::fenced;
+    if (is_usual || !is_calm || disaster.has_happened) return std::nullopt;
+    return fmt::format("{} gives up on record {} with \"{}\", and nothing has been wrong since {}",
+                       node, answer.number, enumerator_name(answer.status),
+                       to_string(calm.since()));
+  }
+  Reason judge_fenced(Time now) const {
+    for (const auto& [number, asked] : open) {
+      const std::optional<Time> fenced_at = value_at(refused.all, asked.first).fenced_at;
+      if (!fenced_at || now - std::max({*fenced_at, asked.second, calm.since()}) <= soon) continue;
+      return fmt::format("{} has known since {} that it is fenced, and lets record {} wait",
+                         asked.first, to_string(*fenced_at), number);
+    }
+    return std::nullopt;
+  }
   Reason judge(Time now) const {
+    Reason reason = calm.all_connected() ? judge_fenced(now) : std::nullopt;  // none is paused
+    if (reason) return reason;
     if (!all_are_well(calm) || disaster.has_happened) return std::nullopt;
     for (const auto& [number, asked] : open) {
       if (now - std::max(asked.second, calm.since()) <= done_within) continue;
@@ -248,8 +351,8 @@ std::vector<Property> answer_properties() {
   };
   return {check::always<ClientsHearTheTruth>(
               {"QU-S14", "True answers",
-               "A producer says that a record is stored when a broker has said so, and that it was "
-               "replaced when it was.",
+               "A producer says that a record is stored when a broker has said so for all copies, "
+               "and that it was replaced when it was; what it has to refuse it does not send.",
                "exercise"}),
           check::always<BuffersHaveAnEnd>(
               {"QU-L3", "Bounded memory",
@@ -275,7 +378,8 @@ std::vector<Property> answer_properties() {
 
 std::vector<Property> properties() {
   return check::in_order({log_properties(), work_properties(), ownership_properties(),
-                          answer_properties(), broker_properties(), beside_properties()});
+                          follower_properties(), asking_properties(), answer_properties(),
+                          broker_properties(), beside_properties()});
 }
 
 }  // namespace dsys::queue

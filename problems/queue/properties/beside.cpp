@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <set>
@@ -36,6 +37,11 @@ struct RowsAreEvents {
       return fmt::format("row {} is in the database, and was never published", number);
     }
     return std::nullopt;
+  }
+  Duration waits_for() const {
+    std::size_t published = 0;
+    for (const auto& log : logs.all) published += log.second.size();
+    return published < rows.size() ? done_within : Duration{};
   }
 };
 

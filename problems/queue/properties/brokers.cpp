@@ -24,18 +24,56 @@ Asked asked_of(NodeId broker, Partition partition, const Origin& origin) {
 
 // --- QU-S17 ---
 
+// Whether a refusal has a reason, as far as the broker's own answers tell.
+class Refusals {
+ public:
+  void note_question(NodeId broker, const Produce& produce) {
+    const Origin& origin = produce.origin;
+    epochs_[origin.producer] = std::max(epochs_[origin.producer], origin.epoch);
+    const Asked asked = asked_of(broker, produce.partition, origin);
+    const bool has_its_turn =
+        origin.sequence == 0 || stored_.contains(asked) ||
+        stored_.contains(asked_of(broker, produce.partition,
+                                  {origin.producer, origin.epoch, origin.sequence - 1}));
+    if (!has_its_turn) ++early_[asked];
+  }
+  void note_stored(const Asked& asked) { stored_.insert(asked); }
+
+  Reason judge(const Event& event, const ProduceReply& reply) {
+    const Origin& origin = reply.origin;
+    if (reply.status == Status::fenced && origin.epoch >= epochs_[origin.producer]) {
+      return fmt::format("{} tells {} that it is fenced, and producer {} has no epoch above {}",
+                         event.node, event.peer, origin.producer, origin.epoch);
+    }
+    if (reply.status != Status::out_of_order) return std::nullopt;
+    const Asked asked = asked_of(event.node, reply.partition, origin);
+    if (--early_[asked] >= 0) return std::nullopt;
+    return fmt::format("{} tells {} that sequence {} of partition {} is out of order, and {}",
+                       event.node, event.peer, origin.sequence, reply.partition,
+                       stored_.contains(asked) ? "has stored it" : "none is missing before it");
+  }
+
+ private:
+  std::map<ProducerId, ProducerEpoch> epochs_;  // the highest that has come to any broker
+  std::set<Asked> stored_;                      // on all in sync
+  std::map<Asked, int> early_;                  // times that it may have been, and was not told
+};
+
 struct BrokersTellTheTruth {
   const ToldStates& states;
   const Disaster& disaster;
   const Logs& logs;
+  const Copies& copies;
   // What it was asked to store. With `acks` all the record is named: what is stored stays.
   std::map<Asked, std::optional<Number>> questions{};
   std::map<Place, Number> said{};  // that a record is there
+  Refusals refusals{};
 
   Reason observe(const Event& event) {
     if (const auto* const produce = delivered<Produce>(event)) {
       auto& number = questions[asked_of(event.node, produce->partition, produce->origin)];
       if (produce->acks == Acks::all) number = produce->record.number;
+      refusals.note_question(event.node, *produce);
     }
     if (const auto* const stored = sent<ProduceReply>(event)) return judge_answer(event, *stored);
     const auto* const read = sent<FetchReply>(event);
@@ -43,9 +81,9 @@ struct BrokersTellTheTruth {
       return fmt::format("{} sends record {} of partition {}, and says that its log begins at {}",
                          event.node, read->offset, read->partition, read->log_start);
     }
-    Reason reason = read != nullptr && read->status == Status::ok
-                        ? judge_leader(event.node, read->partition)
-                        : Reason{};
+    if (read == nullptr || read->status != Status::ok) return std::nullopt;
+    Reason reason = judge_leader(event.node, read->partition);
+    if (!reason && is_under_test(event.node)) reason = judge_watermark(event, *read);
     logs.each_read(event, [&](const Place& place, const LogRecord& record, const Reading*) {
       const auto told = said.find(place);
       const bool fits = told == said.end() || told->second == record.number;
@@ -55,14 +93,31 @@ struct BrokersTellTheTruth {
     });
     return reason;
   }
+  Reason judge_watermark(const Event& event, const FetchReply& read) const {
+    const Offset end = read.offset + read.records.size();
+    if (!read.records.empty() && end > read.high_watermark) {
+      return fmt::format(
+          "{} sends record {} of partition {}, and says that its high watermark is {}", event.node,
+          end - 1, read.partition, read.high_watermark);
+    }
+    const Offset common = value_at(copies.all, read.partition).common;
+    if (read.high_watermark <= common || end > common) return std::nullopt;  // that is QU-S8
+    return fmt::format(
+        "{} says that the high watermark of partition {} is {}, and not all in sync have record {}",
+        event.node, read.partition, read.high_watermark, common);
+  }
   Reason judge_answer(const Event& event, const ProduceReply& stored) {
     const auto asked = questions.find(asked_of(event.node, stored.partition, stored.origin));
     if (asked == questions.end()) {
       return fmt::format("{} tells {} of a record of partition {} that it has not got", event.node,
                          event.peer, stored.partition);
     }
-    if (stored.status != Status::ok) return std::nullopt;
+    if (stored.status != Status::ok) {
+      const bool is_known = is_under_test(event.node) && !disaster.has_happened;
+      return is_known ? refusals.judge(event, stored) : std::nullopt;
+    }
     if (!asked->second) return judge_leader(event.node, stored.partition);
+    refusals.note_stored(asked->first);
     const Number number = *asked->second;
     const auto [told, is_new] = said.try_emplace({stored.partition, stored.offset}, number);
     const bool fits = is_new || told->second == number || disaster.has_happened;
@@ -73,6 +128,10 @@ struct BrokersTellTheTruth {
   }
   Reason judge_leader(NodeId broker, Partition partition) const {
     const PartitionState* const state = states.find(broker, partition);
+    if (state == nullptr && is_under_test(broker)) {
+      return fmt::format("{} serves partition {}, and in this life it was not told that it leads",
+                         broker, partition);
+    }
     if (state == nullptr || state->leader == broker) return std::nullopt;
     return fmt::format("{} serves partition {}, and knows that {} leads it", broker, partition,
                        state->leader);
@@ -98,6 +157,8 @@ struct ReadersAreAnswered {
     }
     return reason;
   }
+  Duration waits_for() const { return open.empty() ? Duration{} : done_within; }
+
   Reason judge(Time now) const {
     if (!all_are_well(calm)) return std::nullopt;
     for (const auto& [question, asked] : open) {
@@ -112,32 +173,89 @@ struct ReadersAreAnswered {
 
 // --- QU-L7 ---
 
-// Where records lie, and how far each copy is, as leaders know it. Right until something goes wrong
-// for the first time: so far nobody leads in another's place, and no log was cut.
-struct Replicas {
-  std::map<Asked, Offset> places{};
-  std::map<std::pair<NodeId, Partition>, std::map<NodeId, Offset>> ends{};  // at leaders
+// What each leader knows for sure, since it has led without a break and with enough in sync.
+struct Reigns {
+  struct Reign {
+    LeaderEpoch epoch = 0;
+    std::set<Asked> come{};                  // from producers
+    std::map<Asked, Offset> places{};        // as it has told followers
+    std::map<Offset, LeaderEpoch> epochs{};  // of the entry before this offset
+    std::map<NodeId, Offset> ends{};  // in this epoch, of all who are in sync or may be about to
+  };
+  const Roles& roles;
+  const ToldStates& states;
+  std::map<std::pair<NodeId, Partition>, Reign> all{};
 
   void observe(const Event& event) {
-    if (const auto* const copied = sent<ReplicaFetchReply>(event)) {
-      Offset offset = copied->offset;
-      for (const Entry& one : copied->entries) {
-        places[asked_of(event.node, copied->partition, one.origin)] = offset++;
-      }
+    if (check::is_crash(event)) {
+      std::erase_if(all, [&](const auto& one) { return one.first.first == event.node; });
+    } else if (const auto* const told = delivered<PartitionStates>(event)) {
+      for (const PartitionState& one : told->partitions) adopt(event.node, one.partition);
+    } else if (const auto* const produce = delivered<Produce>(event)) {
+      note(event, *produce);
+    } else if (const auto* const copied = sent<ReplicaFetchReply>(event)) {
+      note(event, *copied);
     } else if (const auto* const fetch = delivered<ReplicaFetch>(event)) {
-      ends[{event.node, fetch->partition}][event.peer] = fetch->offset;
+      note(event, *fetch);
+    } else if (const auto* const wish = sent<AlterIsr>(event)) {
+      note(event, *wish);
     }
   }
-  bool all_have(const Asked& asked, std::size_t brokers) const {
-    const auto place = places.find(asked);
-    const auto copies = ends.find({std::get<0>(asked), std::get<1>(asked)});
-    return place != places.end() && copies != ends.end() && copies->second.size() + 1 == brokers &&
-           std::all_of(copies->second.begin(), copies->second.end(),
-                       [&](const auto& one) { return one.second > place->second; });
+  bool all_have(const Asked& asked) const {
+    const NodeId leader = std::get<0>(asked);
+    const Reign& reign = value_at(all, {leader, std::get<1>(asked)});
+    const auto place = reign.places.find(asked);
+    return place != reign.places.end() && reign.come.contains(asked) &&
+           std::all_of(reign.ends.begin(), reign.ends.end(), [&](const auto& one) {
+             return one.first == leader || one.second > place->second;
+           });
+  }
+
+ private:
+  void adopt(NodeId broker, Partition partition) {
+    const QueueConfig* const config = roles.with(broker, Role::broker);
+    const PartitionState* const state = states.find(broker, partition);
+    if (config == nullptr || state == nullptr) return;
+    if (state->leader != broker || state->isr.size() < config->min_isr) {
+      all.erase({broker, partition});
+      return;
+    }
+    Reign& reign = all[{broker, partition}];
+    if (state->epoch == reign.epoch) return;
+    if (state->epoch != reign.epoch + 1) reign = {};  // another one may have led between
+    reign.epoch = state->epoch;
+    reign.ends.clear();
+    for (const NodeId member : state->isr) reign.ends[member] = 0;
+  }
+  template <typename Message>
+  void note(const Event& event, const Message& message) {
+    const auto reign = all.find({event.node, message.partition});
+    if (reign != all.end()) note(reign->second, event, message);
+  }
+  static void note(Reign& reign, const Event& event, const Produce& produce) {
+    reign.come.insert(asked_of(event.node, produce.partition, produce.origin));
+  }
+  static void note(Reign& reign, const Event& event, const ReplicaFetchReply& copied) {
+    Offset offset = copied.offset;
+    for (const Entry& one : copied.entries) {
+      reign.places[asked_of(event.node, copied.partition, one.origin)] = offset++;
+      reign.epochs[offset] = one.epoch;
+    }
+  }
+  static void note(Reign& reign, const Event& event, const ReplicaFetch& fetch) {
+    Offset& end = reign.ends[event.peer];
+    const auto last = reign.epochs.find(fetch.offset);
+    const bool agrees = last != reign.epochs.end() && last->second == fetch.last_epoch;
+    if (agrees && fetch.epoch == reign.epoch) end = std::max(end, fetch.offset);
+  }
+  static void note(Reign& reign, const Event& /*event*/, const AlterIsr& wish) {
+    for (const NodeId member : wish.isr) reign.ends.try_emplace(member, 0);
   }
 };
 
 struct WritersAreToldAtOnce {
+  static constexpr Duration at_once = 30ms;  // whoever hears it so soon need not ask again
+  static constexpr std::string_view is_copied = "all copies have it";
   struct Owed {
     NodeId producer{};
     std::string_view why{};  // it can be told
@@ -146,7 +264,7 @@ struct WritersAreToldAtOnce {
   const Roles& roles;
   const check::Calm& calm;
   const ToldStates& states;
-  const Replicas& replicas;
+  const Reigns& reigns;
   std::set<Asked> come{};  // to this broker, from a producer or from another broker
   std::map<Asked, Owed> waiting{};
 
@@ -166,13 +284,17 @@ struct WritersAreToldAtOnce {
       for (const Entry& entry : copied->entries) {
         come.insert(asked_of(event.node, copied->partition, entry.origin));
       }
-    } else if (delivered<ReplicaFetch>(event) != nullptr && calm.since() == Time{}) {
-      for (auto& [asked, one] : waiting) {
-        const bool is_committed = !one.since && replicas.all_have(asked, calm.up_with('n'));
-        if (is_committed) one = {one.producer, "all copies have it", event.time};
-      }
+    } else if (delivered<ReplicaFetch>(event) || delivered<PartitionStates>(event)) {
+      note_copies(event.time);
     }
     return reason;
+  }
+  void note_copies(Time now) {
+    for (auto& [asked, one] : waiting) {
+      const bool all_have = reigns.all_have(asked);
+      if (all_have && !one.since) one = {one.producer, is_copied, now};
+      if (!all_have && one.why == is_copied) one = {one.producer};
+    }
   }
   // Empty if it must perhaps be stored.
   std::string_view why_refused(NodeId broker, const Produce& produce) const {
@@ -187,10 +309,17 @@ struct WritersAreToldAtOnce {
     const bool is_early = !come.contains(asked_of(broker, produce.partition, before));
     return is_early ? "the one before it has not come" : "";
   }
-  // Whoever hears it within 30 ms need not ask again.
+  Duration waits_for() const {
+    const bool is_owed = std::any_of(waiting.begin(), waiting.end(),
+                                     [](const auto& one) { return one.second.since.has_value(); });
+    return is_owed ? 3 * at_once : Duration{};
+  }
+  // After a disturbance it may take another round of questions until the leader is sure.
   Reason judge(Time now) const {
     for (const auto& [asked, one] : waiting) {
-      const bool is_late = one.since && *one.since >= calm.since() && now - *one.since > 30ms;
+      const bool is_sure = one.why != is_copied || calm.since() == Time{};
+      const bool is_late = one.since && *one.since >= calm.since() &&
+                           now - *one.since > (is_sure ? at_once : 3 * at_once);
       if (!is_late) continue;
       return fmt::format(
           "{} has not told {} since {} what becomes of the record with sequence {}: "
@@ -206,8 +335,8 @@ struct WritersAreToldAtOnce {
 std::vector<Property> broker_properties() {
   return {check::always<BrokersTellTheTruth>(
               {"QU-S17", "Leaders serve",
-               "Whoever knows that another broker leads serves nobody; and a record is where its "
-               "producer was told that it is.",
+               "Only who was told that it leads serves; a record is where its producer was told "
+               "that it is; and a refusal has its reason.",
                "exercise"}),
           check::eventually<ReadersAreAnswered>(
               {"QU-L6", "A word for readers",

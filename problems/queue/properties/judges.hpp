@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
+#include <limits>
 #include <map>
 #include <set>
 #include <string>
@@ -22,6 +24,8 @@ using check::value_at;
 std::vector<Property> log_properties();
 std::vector<Property> work_properties();
 std::vector<Property> ownership_properties();
+std::vector<Property> follower_properties();
+std::vector<Property> asking_properties();
 std::vector<Property> answer_properties();
 std::vector<Property> broker_properties();
 std::vector<Property> beside_properties();
@@ -48,10 +52,13 @@ struct Roles {
     const auto found = all.find(node);
     return found != all.end() && found->second.role == role ? &found->second : nullptr;
   }
-  bool has(Role role) const {
-    return std::any_of(all.begin(), all.end(),
-                       [role](const auto& one) { return one.second.role == role; });
+  // Of one that has this role; null if there is none.
+  const QueueConfig* any(Role role) const {
+    const auto found = std::find_if(all.begin(), all.end(),
+                                    [role](const auto& one) { return one.second.role == role; });
+    return found == all.end() ? nullptr : &found->second;
   }
+  bool has(Role role) const { return any(role) != nullptr; }
 };
 
 // What the controller has said to a broker of the partitions, as far as it counts.
@@ -69,6 +76,7 @@ struct ToldStates {
         if (one.epoch > known.epoch) known = one;
       }
     } else if (check::is_crash(event)) {
+      lives.erase(event.node);
       std::erase_if(latest, [&](const auto& one) { return one.first.first == event.node; });
     }
   }
@@ -83,6 +91,11 @@ struct ToldStates {
 inline bool all_are_well(const check::Calm& calm) {
   return calm.up().size() == calm.members().size() && calm.all_connected() &&
          calm.links_are_whole();
+}
+
+// Whether nothing at all has gone wrong so far.
+inline bool is_undisturbed(const check::Calm& calm) {
+  return calm.since() == Time{} && all_are_well(calm);
 }
 
 // A partition in which nobody in sync has kept its disk may have lost what was committed. Nothing
@@ -119,6 +132,75 @@ struct Disaster {
       if (!is_among(member, before.isr) || keeping.contains(member)) now.insert(member);
     }
     keeping = std::move(now);
+  }
+};
+
+// How much of each partition all in-sync replicas have copied, by what they have asked for.
+struct Copies {
+  struct Known {
+    PartitionState state;
+    LeaderEpoch reign = 0;  // in which the same broker began to lead
+  };
+  struct Copied {
+    std::map<LeaderEpoch, Known> states;  // a leader may go by an earlier one for a while
+    // What a broker had when somebody else led may be gone: so this is of each reign.
+    std::map<std::pair<LeaderEpoch, NodeId>, Offset> ends;
+    Offset common = 0;  // never falls: what was committed stays so
+  };
+  // What the latest question of a follower has changed.
+  struct Before {
+    Partition partition = 0;
+    std::pair<LeaderEpoch, NodeId> follower{};
+    Offset end = 0;
+    Offset common = 0;
+  };
+  const Roles& roles;
+  std::map<Partition, Copied> all{};
+  Before latest{};
+
+  void observe(const Event& event) {
+    if (const auto* const changed = output_of<StateChanged>(event)) {
+      const PartitionState& state = changed->state;
+      Copied& one = all[state.partition];
+      const auto before = one.states.empty() ? one.states.end() : std::prev(one.states.end());
+      const bool goes_on =
+          before != one.states.end() && before->second.state.leader == state.leader;
+      const Known known{state, goes_on ? before->second.reign : state.epoch};
+      one.states[state.epoch] = known;
+      advance(one, known);
+    } else if (const auto* const fetch = delivered<ReplicaFetch>(event)) {
+      Copied& one = all[fetch->partition];
+      const auto state = one.states.find(fetch->epoch);
+      const bool counts = state != one.states.end() && state->second.state.leader == event.node;
+      if (!counts) return;
+      const LeaderEpoch reign = state->second.reign;
+      Offset& end = one.ends[{reign, event.peer}];
+      latest = {fetch->partition, {reign, event.peer}, end, one.common};
+      end = std::max(end, fetch->offset);
+      for (auto later = state; later != one.states.end() && later->second.reign == reign; ++later) {
+        advance(one, later->second);
+      }
+    } else if (const auto* const reply = sent<ReplicaFetchReply>(event)) {
+      // It has another log: what it asked for was behind the part that is common.
+      const bool is_answer =
+          reply->partition == latest.partition && event.peer == latest.follower.second;
+      if (!reply->diverging || !is_answer) return;
+      Copied& one = all[reply->partition];
+      one.ends[latest.follower] = latest.end;
+      one.common = latest.common;
+    }
+  }
+
+ private:
+  void advance(Copied& one, const Known& known) const {
+    const PartitionState& state = known.state;
+    const QueueConfig* const config = roles.with(state.leader, Role::broker);
+    if (config == nullptr || state.isr.size() < config->min_isr) return;
+    Offset common = std::numeric_limits<Offset>::max();  // alone, a leader needs nobody
+    for (const NodeId member : state.isr) {
+      if (member != state.leader) common = std::min(common, one.ends[{known.reign, member}]);
+    }
+    one.common = std::max(one.common, common);
   }
 };
 

@@ -7,7 +7,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
-#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -24,6 +23,7 @@ constexpr Duration round_time = 400ms;
 // --- QU-S1 ---
 
 struct NothingAcknowledgedIsLost {
+  static constexpr Duration patience = 3 * round_time / 2;
   const check::Calm& calm;
   const Disaster& disaster;
   const Logs& logs;
@@ -43,9 +43,10 @@ struct NothingAcknowledgedIsLost {
     return reason;
   }
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Duration waits_for() const { return told.empty() ? Duration{} : patience; }
 
   Reason judge(Time now) const {
-    const bool is_known = all_are_well(calm) && now - calm.since() > 3 * round_time / 2;
+    const bool is_known = all_are_well(calm) && now - calm.since() > patience;
     if (!is_known || disaster.has_happened) return std::nullopt;
     std::set<Number> there;
     for (const auto& log : logs.all) {
@@ -63,75 +64,6 @@ struct NothingAcknowledgedIsLost {
 };
 
 // --- QU-S8 ---
-
-// How much of each partition all in-sync replicas have copied, by what they have asked for.
-struct Copies {
-  struct Known {
-    PartitionState state;
-    LeaderEpoch reign = 0;  // in which the same broker began to lead
-  };
-  struct Copied {
-    std::map<LeaderEpoch, Known> states;  // a leader may go by an earlier one for a while
-    // What a broker had when somebody else led may be gone: so this is of each reign.
-    std::map<std::pair<LeaderEpoch, NodeId>, Offset> ends;
-    Offset common = 0;  // never falls: what was committed stays so
-  };
-  // What the latest question of a follower has changed.
-  struct Before {
-    Partition partition = 0;
-    std::pair<LeaderEpoch, NodeId> follower{};
-    Offset end = 0;
-    Offset common = 0;
-  };
-  const Roles& roles;
-  std::map<Partition, Copied> all{};
-  Before latest{};
-
-  void observe(const Event& event) {
-    if (const auto* const changed = output_of<StateChanged>(event)) {
-      const PartitionState& state = changed->state;
-      Copied& one = all[state.partition];
-      const auto before = one.states.empty() ? one.states.end() : std::prev(one.states.end());
-      const bool goes_on =
-          before != one.states.end() && before->second.state.leader == state.leader;
-      const Known known{state, goes_on ? before->second.reign : state.epoch};
-      one.states[state.epoch] = known;
-      advance(one, known);
-    } else if (const auto* const fetch = delivered<ReplicaFetch>(event)) {
-      Copied& one = all[fetch->partition];
-      const auto state = one.states.find(fetch->epoch);
-      const bool counts = state != one.states.end() && state->second.state.leader == event.node;
-      if (!counts) return;
-      const LeaderEpoch reign = state->second.reign;
-      Offset& end = one.ends[{reign, event.peer}];
-      latest = {fetch->partition, {reign, event.peer}, end, one.common};
-      end = std::max(end, fetch->offset);
-      for (auto later = state; later != one.states.end() && later->second.reign == reign; ++later) {
-        advance(one, later->second);
-      }
-    } else if (const auto* const reply = sent<ReplicaFetchReply>(event)) {
-      // It has another log: what it asked for was behind the part that is common.
-      const bool is_answer =
-          reply->partition == latest.partition && event.peer == latest.follower.second;
-      if (!reply->diverging || !is_answer) return;
-      Copied& one = all[reply->partition];
-      one.ends[latest.follower] = latest.end;
-      one.common = latest.common;
-    }
-  }
-
- private:
-  void advance(Copied& one, const Known& known) const {
-    const PartitionState& state = known.state;
-    const QueueConfig* const config = roles.with(state.leader, Role::broker);
-    if (config == nullptr || state.isr.size() < config->min_isr) return;
-    Offset common = std::numeric_limits<Offset>::max();  // alone, a leader needs nobody
-    for (const NodeId member : state.isr) {
-      if (member != state.leader) common = std::min(common, one.ends[{known.reign, member}]);
-    }
-    one.common = std::max(one.common, common);
-  }
-};
 
 struct OnlyWhatIsCommittedCounts {
   const Disaster& disaster;

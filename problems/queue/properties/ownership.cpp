@@ -1,4 +1,4 @@
-// QU-S6, QU-S12, QU-S13, QU-Q1, QU-L5 and QU-L8: whose a partition is, and who counts as in sync.
+// QU-S6, QU-S13, QU-Q1 and QU-L8: whose a partition is, and who is there.
 #include "problems/queue/properties/judges.hpp"
 
 #include <fmt/format.h>
@@ -72,6 +72,7 @@ struct OnlyTheOwnerWorks {
 
 // Whoever owns a partition asks for its next records again and again.
 struct SharesAreEven {
+  static constexpr Duration moment = 300ms;
   const Roles& roles;
   const check::Calm& calm;
   std::map<NodeId, std::map<Partition, Time>> read{};
@@ -82,8 +83,8 @@ struct SharesAreEven {
     if (counts) read[event.node][fetch->partition] = event.time;
     return std::nullopt;
   }
+  Duration waits_for() const { return read.empty() ? Duration{} : done_within + moment; }
   Reason finish(const check::Ending& ending) const {
-    constexpr Duration moment = 300ms;
     const bool is_known = all_are_well(calm) && ending.time - calm.since() > done_within + moment;
     if (!is_known) return std::nullopt;
     std::map<NodeId, std::size_t> counts;
@@ -104,167 +105,6 @@ struct SharesAreEven {
   }
 };
 
-// --- QU-L5 ---
-
-// Who has not asked its leader for anything for so long is behind; and the leader must have said
-// so.
-struct LaggardsLeave {
-  struct Latest {
-    LeaderEpoch epoch = 0;
-    Time at{};
-  };
-  const Roles& roles;
-  const check::Calm& calm;
-  std::map<Partition, PartitionState> states{};
-  std::map<std::pair<Partition, NodeId>, Time> heard{};   // by the leader; and when it was told
-  std::map<std::pair<Partition, NodeId>, Offset> ends{};  // of logs
-  // When it had all that its leader has, as that has heard; and the latest wish of a leader.
-  std::map<std::pair<Partition, NodeId>, Latest> complete{};
-  std::map<Partition, Latest> wishes{};
-
-  Reason observe(const Event& event) {
-    if (const auto* const changed = output_of<StateChanged>(event)) {
-      states[changed->state.partition] = changed->state;
-      for (const NodeId member : changed->state.isr) {
-        heard[{changed->state.partition, member}] = event.time;
-      }
-    } else if (const auto* const appended = record_of<Appended>(event)) {
-      ends[{appended->partition, event.node}] = appended->offset + 1;
-    } else if (const auto* const fetch = delivered<ReplicaFetch>(event)) {
-      heard[{fetch->partition, event.peer}] = event.time;
-    } else if (const auto* const reply = sent<ReplicaFetchReply>(event)) {
-      const bool has_all =
-          !reply->diverging && reply->offset >= ends[{reply->partition, event.node}];
-      if (has_all) complete[{reply->partition, event.peer}] = {reply->epoch, event.time};
-    } else if (const auto* const wish = sent<AlterIsr>(event); wish && leads(event.node, *wish)) {
-      const Latest before = std::exchange(wishes[wish->partition], {wish->epoch, event.time});
-      const bool is_new = before.epoch != wish->epoch;  // else it was decided a while ago
-      return is_new ? judge_wish(event, *wish) : std::nullopt;
-    }
-    return event.kind == EventKind::timer ? judge(event) : std::nullopt;
-  }
-  // What others wish is nobody's concern.
-  bool leads(NodeId node, const AlterIsr& wish) const {
-    const auto state = states.find(wish.partition);
-    return state != states.end() && state->second.leader == node;
-  }
-  // The leader's clock may run twice as fast.
-  Reason judge_wish(const Event& event, const AlterIsr& wish) const {
-    const PartitionState& state = states.at(wish.partition);
-    const QueueConfig* const config = roles.with(event.node, Role::broker);
-    if (config == nullptr || state.epoch != wish.epoch) return std::nullopt;
-    // Each change gets an epoch, and everybody has to ask anew: also if it changes nothing.
-    const std::set<NodeId> wanted(wish.isr.begin(), wish.isr.end());
-    if (wanted == std::set<NodeId>(state.isr.begin(), state.isr.end())) {
-      return fmt::format("{} asks the controller for those in sync who are in sync already",
-                         event.node);
-    }
-    for (const NodeId member : state.isr) {
-      const auto latest = complete.find({wish.partition, member});
-      const bool has_heard = latest != complete.end() && latest->second.epoch == wish.epoch;
-      if (member == event.node || !has_heard || is_among(member, wish.isr)) continue;
-      const Duration behind_for = event.time - latest->second.at;
-      if (behind_for >= config->replica_lag_max / 3) continue;
-      return fmt::format("{} wants {} out of sync, which had everything {} ago", event.node, member,
-                         to_string(behind_for));
-    }
-    return std::nullopt;
-  }
-  Reason judge(const Event& event) const {
-    const QueueConfig* const config = roles.with(event.node, Role::broker);
-    if (config == nullptr) return std::nullopt;
-    for (const auto& [partition, state] : states) {
-      const auto wish = wishes.find(partition);
-      const bool is_said =  // and again, if there was no answer
-          wish != wishes.end() && wish->second.epoch == state.epoch &&
-          event.time - std::max(calm.since(), wish->second.at) < 4 * config->request_timeout;
-      if (state.leader != event.node || is_said) continue;
-      for (const NodeId member : state.isr) {
-        const Time since = std::max(calm.since(), heard.at({partition, member}));
-        const bool is_away = event.time - since > 3 * config->replica_lag_max;
-        if (member == event.node || !is_away) continue;
-        return fmt::format("{} counts {} as in sync, which has copied nothing for {}", event.node,
-                           member, to_string(event.time - since));
-      }
-    }
-    return std::nullopt;
-  }
-};
-
-// --- QU-S12 ---
-
-// What is committed is told by leaders: up to their high watermark.
-struct CopiesAreComplete {
-  struct Copies {
-    PartitionState state{};
-    Offset committed = 0;
-    std::map<NodeId, Offset> complete{};    // so far each has had it, since its start
-    std::map<NodeId, LeaderEpoch> begun{};  // the epoch at its start
-    std::map<NodeId, std::map<LeaderEpoch, Offset>> asked{};  // from where, as leaders have heard
-  };
-  const Disaster& disaster;
-  std::map<Partition, Copies> all{};
-
-  Reason observe(const Event& event) {
-    if (check::is_boot(event)) {
-      for (auto& [partition, copies] : all) {
-        copies.complete.erase(event.node);
-        copies.begun[event.node] = copies.state.epoch;
-      }
-    } else if (const auto* const changed = output_of<StateChanged>(event)) {
-      all[changed->state.partition].state = changed->state;
-    } else if (const auto* const heard = delivered<ReplicaFetch>(event)) {
-      Offset& offset = all[heard->partition].asked[event.peer][heard->epoch];
-      offset = std::max(offset, heard->offset);
-    } else if (const auto* const read = sent<FetchReply>(event)) {
-      note_committed(all[read->partition], read->high_watermark);
-    } else if (const auto* const reply = sent<ReplicaFetchReply>(event)) {
-      Copies& copies = all[reply->partition];
-      note_committed(copies, reply->high_watermark);
-      Offset& complete = copies.complete[event.peer];
-      const Offset shared = reply->diverging ? 0 : std::min(reply->offset, copies.committed);
-      complete = std::max(complete, shared);
-    } else if (disaster.has_happened) {
-      return std::nullopt;
-    } else if (const auto* const fetch = sent<ReplicaFetch>(event)) {
-      return judge_copy(event.node, *fetch);
-    } else if (const auto* const wish = sent<AlterIsr>(event)) {
-      return judge_wish(event.node, *wish);
-    }
-    return std::nullopt;
-  }
-  static void note_committed(Copies& copies, Offset end) {
-    copies.committed = std::max(copies.committed, end);
-  }
-  Reason judge_copy(NodeId node, const ReplicaFetch& fetch) {
-    const Copies& copies = all[fetch.partition];
-    const auto complete = copies.complete.find(node);
-    const bool has_lost = complete != copies.complete.end() && fetch.offset < complete->second;
-    if (!has_lost || !is_among(node, copies.state.isr)) return std::nullopt;
-    return fmt::format(
-        "{} is in sync and has dropped record {} of partition {}, which is committed", node,
-        fetch.offset, fetch.partition);
-  }
-  // Whoever has started anew may have less than it had: what it asked for before counts no more.
-  Reason judge_wish(NodeId leader, const AlterIsr& wish) {
-    Copies& copies = all[wish.partition];
-    if (copies.state.leader != leader || copies.state.epoch != wish.epoch) return std::nullopt;
-    for (const NodeId member : wish.isr) {
-      if (is_among(member, copies.state.isr)) continue;
-      Offset end = 0;
-      for (const auto& [epoch, offset] : copies.asked[member]) {
-        const bool counts = epoch == wish.epoch || epoch > copies.begun[member];
-        if (counts) end = std::max(end, offset);
-      }
-      if (end >= copies.committed) continue;
-      return fmt::format(
-          "{} wants {} in sync, which has {} of {} committed records of partition {}", leader,
-          member, end, copies.committed, wish.partition);
-    }
-    return std::nullopt;
-  }
-};
-
 // --- QU-S13 ---
 
 std::optional<Life> life_in(const Event& event) {
@@ -279,9 +119,21 @@ struct EachStartIsANewLife {
   const Roles& roles;
   std::map<NodeId, std::set<Life>> latest{};  // since the latest start
   std::map<NodeId, std::set<Life>> earlier{};
+  std::map<std::pair<ProducerId, ProducerEpoch>, Life> named{};  // by the controller
 
+  Reason judge_origin(NodeId node, const Origin& origin) const {
+    const auto life = named.find({origin.producer, origin.epoch});
+    if (life == named.end() || !value_at(earlier, node).contains(life->second)) return std::nullopt;
+    return fmt::format("{} sends a record with epoch {}, which was given to its life before", node,
+                       origin.epoch);
+  }
   Reason observe(const Event& event) {
     if (check::is_boot(event)) earlier[event.node].merge(std::exchange(latest[event.node], {}));
+    if (const auto* const reply = sent<InitProducerReply>(event)) {
+      named[{reply->producer, reply->epoch}] = reply->life;
+    } else if (const auto* const produce = sent<Produce>(event)) {
+      return judge_origin(event.node, produce->origin);
+    }
     const auto life = life_in(event);
     if (!life || !roles.all.contains(event.node)) return std::nullopt;
     latest[event.node].insert(*life);
@@ -293,11 +145,44 @@ struct EachStartIsANewLife {
 
 // --- QU-L8 ---
 
+// Consumers that have to give a partition up, and have not said yet that they know.
+struct Handovers {
+  struct Member {
+    Life life = 0;
+    AssignmentNumber assignment = 0;
+    std::set<Partition> partitions{};
+    AssignmentNumber owed = 0;  // 0: none
+    Time owed_since{};
+  };
+  std::map<NodeId, Member> members{};
+
+  void observe(const Event& event) {
+    if (const auto* const heartbeat = sent<Heartbeat>(event)) {
+      Member& member = members[event.node];
+      member.life = heartbeat->life;
+      if (heartbeat->assignment >= member.owed) member.owed = 0;
+    } else if (const auto* const told = delivered<HeartbeatReply>(event)) {
+      Member& member = members[event.node];
+      if (told->life != member.life || told->assignment <= member.assignment) return;
+      member.assignment = told->assignment;
+      std::set<Partition> gone = std::exchange(member.partitions, {});
+      for (const Ownership& one : told->partitions) {
+        member.partitions.insert(one.partition);
+        gone.erase(one.partition);
+      }
+      if (gone.empty() || member.owed != 0) return;
+      member.owed = told->assignment;
+      member.owed_since = event.time;
+    }
+  }
+};
+
 // Three times its interval: a clock may run half as fast.
 struct EverybodyShowsSigns {
   const Roles& roles;
   const check::Calm& calm;
   const ToldStates& states;
+  const Handovers& handovers;
   std::map<NodeId, Time> latest{};
   std::map<std::pair<NodeId, Partition>, Time> asked{};  // a leader by a follower
 
@@ -306,6 +191,7 @@ struct EverybodyShowsSigns {
     if (event.kind == EventKind::timer && calm.all_connected()) {  // else somebody may be paused
       reason = judge(event.time);
       if (!reason) reason = judge_followers(event.time);
+      if (!reason && is_undisturbed(calm)) reason = judge_handovers(event.time);
     }
     if (const auto* const fetch = sent<ReplicaFetch>(event)) {
       asked[{event.node, fetch->partition}] = event.time;
@@ -324,6 +210,20 @@ struct EverybodyShowsSigns {
       if (!is_late) continue;
       return fmt::format("{} has sent no heartbeat since {}, and has one to send every {}", node,
                          to_string(last), to_string(config->second.heartbeat_interval));
+    }
+    return std::nullopt;
+  }
+  // It may wait for a last answer first, as long as none is lost.
+  Reason judge_handovers(Time now) const {
+    for (const auto& [node, member] : handovers.members) {
+      const QueueConfig* const config = roles.with(node, Role::consumer);
+      const bool is_late = config != nullptr && member.owed != 0 &&
+                           now - member.owed_since > config->request_timeout;
+      if (!is_late) continue;
+      return fmt::format(
+          "{} was told at {} to give a partition up, and has not said that it knows: the next "
+          "owner waits for that heartbeat",
+          node, to_string(member.owed_since));
     }
     return std::nullopt;
   }
@@ -353,25 +253,17 @@ std::vector<Property> ownership_properties() {
            "A consumer works on partitions that are its own, and stops when it has said that it "
            "knows of the next assignment.",
            "KIP-848"}),
-      check::always<CopiesAreComplete>({"QU-S12", "Complete copies",
-                                        "Whoever is in sync has all that is committed: it joins "
-                                        "with that, and drops none of it.",
-                                        "KIP-101"}),
       check::always<EachStartIsANewLife>(
           {"QU-S13", "A new life", "Whoever starts anew says so by a number that it has never had.",
            "KIP-631"}),
       check::eventually<SharesAreEven>({"QU-Q1", "Balance",
                                         "No consumer reads two partitions more than another one.",
                                         "KIP-54"}),
-      check::always<LaggardsLeave>(
-          {"QU-L5", "In sync",
-           "A leader wants a follower out of the ISR when that has been behind for too long, and "
-           "not before.",
-           "KIP-497"}),
       check::always<EverybodyShowsSigns>(
           {"QU-L8", "Signs of life",
            "Whoever is there says so as often as agreed, since others are waiting to take its "
-           "place; and followers ask their leader again and again.",
+           "place; a consumer says at once that it gives a partition up; and followers ask their "
+           "leader again and again.",
            "KIP-631"})};
 }
 

@@ -9,6 +9,8 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -40,6 +42,15 @@ struct NothingIsSkipped {
       }
     }
     return std::nullopt;
+  }
+  Duration waits_for() const {
+    if (!roles.has(Role::consumer)) return {};
+    for (const auto& log : logs.all) {
+      for (const auto& one : log.second) {
+        if (!done.contains(one.second.record.number)) return done_within;
+      }
+    }
+    return {};
   }
 };
 
@@ -77,14 +88,34 @@ struct SomebodyWorks {
     }
     return std::nullopt;
   }
+  Duration waits_for() const {
+    const bool is_owed = std::any_of(logs.all.begin(), logs.all.end(), [&](const auto& log) {
+      return log.second.contains(progress.end_of(log.first));
+    });
+    return is_owed && roles.has(Role::consumer) ? done_within : Duration{};
+  }
 };
 
 // --- QU-S5 ---
 
 struct EffectsHappenOnce {
   std::map<Place, NodeId> done{};
+  std::map<Place, std::uint64_t> ids{};
+  Reason other_id{};  // told at the end: an effect that happens twice is the better story
 
+  Reason finish(const check::Ending& /*ending*/) const { return other_id; }
+
+  void note_id(NodeId node, const Apply& work) {
+    const std::uint64_t first =
+        ids.try_emplace({work.partition, work.offset}, work.id).first->second;
+    if (first == work.id || other_id) return;
+    other_id = fmt::format(
+        "{} gives record {} of partition {} the id {}, and before it had {}: it can have its "
+        "effect twice",
+        node, work.offset, work.partition, work.id, first);
+  }
   Reason observe(const Event& event) {
+    if (const auto* const work = sent<Apply>(event)) note_id(event.node, *work);
     const auto* const one = output_of<Processed>(event);
     if (one == nullptr) return std::nullopt;
     const auto [first, is_new] = done.try_emplace({one->partition, one->offset}, one->member);
@@ -97,13 +128,99 @@ struct EffectsHappenOnce {
 
 // --- QU-S7 ---
 
+// A partition in the hands of one consumer, from when it gets it until another generation begins.
+using Tenure = std::tuple<NodeId, Partition, Generation>;
+
+// The number of the latest assignment that has come to each consumer. With a higher one it may
+// begin anew at the offsets that this names.
+struct Assignments {
+  std::map<NodeId, AssignmentNumber> latest{};
+
+  bool is_news(NodeId node, const HeartbeatReply& reply) {
+    AssignmentNumber& known = latest[node];
+    return std::exchange(known, std::max(known, reply.assignment)) < reply.assignment;
+  }
+};
+
+// Where each consumer was told to go on, and what it has committed since. Whoever goes back behind
+// that does again what is done.
+class Bookmarks {
+ public:
+  Reason judge(const Event& event, const std::map<Partition, Offset>& committed) {
+    if (const auto* const reply = delivered<HeartbeatReply>(event)) {
+      note_assignment(event.node, *reply);
+    } else if (check::is_crash(event)) {
+      std::erase_if(first_, [&](const auto& one) { return one.first.first == event.node; });
+    } else if (const auto* const fetch = sent<Fetch>(event)) {
+      return judge_read(event.node, *fetch);
+    } else if (const auto* const work = sent<Apply>(event)) {
+      return judge_place({event.node, work->partition, work->generation}, work->offset, "works on");
+    } else if (const auto* const commit = sent<OffsetCommit>(event)) {
+      return judge_commit(event.node, *commit, value_at(committed, commit->partition));
+    }
+    return std::nullopt;
+  }
+  bool was_sent(const Tenure& tenure, Offset offset) const {
+    return value_at(all_, tenure).commits.contains(offset);
+  }
+
+ private:
+  struct Bookmark {
+    Offset told = 0;
+    Offset highest = 0;  // of its commits since the latest assignment
+    std::set<Offset> commits{};
+  };
+
+  void note_assignment(NodeId node, const HeartbeatReply& reply) {
+    const bool is_news = assignments_.is_news(node, reply);
+    for (const Ownership& one : reply.partitions) {
+      const Offset told = one.committed.value_or(0);
+      first_.try_emplace({node, one.partition}, told);
+      Bookmark& mark =
+          all_.try_emplace({node, one.partition, one.generation}, Bookmark{told}).first->second;
+      mark.told = std::min(mark.told, told);
+      if (is_news) mark.highest = 0;
+    }
+  }
+  Reason judge_read(NodeId node, const Fetch& fetch) const {
+    const Offset told = value_at(first_, {node, fetch.partition});
+    if (fetch.records_max == 0 || fetch.offset >= told) return std::nullopt;
+    return fmt::format("{} reads partition {} from offset {}, and was told to go on at {}", node,
+                       fetch.partition, fetch.offset, told);
+  }
+  Reason judge_place(const Tenure& tenure, Offset offset, std::string_view what) const {
+    const Offset told = value_at(all_, tenure).told;
+    if (offset >= told) return std::nullopt;
+    const auto& [node, partition, generation] = tenure;
+    return fmt::format(
+        "{} {} offset {} of partition {}, and with generation {} it was told to go on at {}", node,
+        what, offset, partition, generation, told);
+  }
+  // One that had no answer may be sent again, also behind a higher one.
+  Reason judge_commit(NodeId node, const OffsetCommit& commit, Offset taken) {
+    const Tenure tenure{node, commit.partition, commit.generation};
+    Bookmark& mark = all_[tenure];
+    const bool is_new = mark.commits.insert(commit.offset).second;
+    mark.highest = std::max(mark.highest, commit.offset);
+    if (is_new && commit.offset < std::min(mark.highest, taken)) {
+      return fmt::format("{} commits offset {} of partition {}, and {} is committed already", node,
+                         commit.offset, commit.partition, taken);
+    }
+    return judge_place(tenure, commit.offset, "commits");
+  }
+
+  Assignments assignments_;
+  std::map<std::pair<NodeId, Partition>, Offset> first_;  // that it was told since its start
+  std::map<Tenure, Bookmark> all_;
+};
+
 struct OffsetsSayWhatIsDone {
   const Roles& roles;
   const check::Calm& calm;
   const Progress& progress;
   std::map<Partition, Offset> committed{};
   std::map<Partition, Time> behind_since{};  // what is committed, behind what is finished
-  std::map<std::pair<NodeId, Partition>, Offset> told{};  // where a consumer is to go on
+  Bookmarks bookmarks{};
 
   Reason observe(const Event& event) {
     for (const auto& [partition, end] : progress.ends) {
@@ -111,18 +228,12 @@ struct OffsetsSayWhatIsDone {
           end > committed[partition] && end > value_at(progress.begins, partition);
       if (has_more) behind_since.try_emplace(partition, event.time);
     }
-    if (const auto* const reply = delivered<HeartbeatReply>(event)) {
-      for (const Ownership& one : reply->partitions) {
-        told.try_emplace({event.node, one.partition}, one.committed.value_or(0));
-      }
-    }
-    if (check::is_crash(event)) {
-      std::erase_if(told, [&](const auto& one) { return one.first.first == event.node; });
-    }
-    if (const auto* const fetch = sent<Fetch>(event)) return judge_begin(event, *fetch);
     if (event.kind == EventKind::timer) return judge(event.time);
+    if (const auto* const reply = sent<OffsetCommitReply>(event)) {
+      return judge_refused(event.peer, *reply);
+    }
     const auto* const one = output_of<OffsetCommitted>(event);
-    if (one == nullptr) return std::nullopt;
+    if (one == nullptr) return bookmarks.judge(event, committed);
     committed[one->partition] = one->offset;
     behind_since.erase(one->partition);
     const Offset end = progress.end_of(one->partition);
@@ -132,26 +243,32 @@ struct OffsetsSayWhatIsDone {
   }
   // A restart now would repeat what is finished.
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Duration waits_for() const { return behind_since.empty() ? Duration{} : done_within; }
 
   Reason judge(Time now) const {
-    const bool is_known =
-        roles.has(Role::consumer) && all_are_well(calm) && now - calm.since() > done_within;
-    if (!is_known) return std::nullopt;
+    if (behind_since.empty() || !all_are_well(calm)) return std::nullopt;
+    const QueueConfig* const config = roles.any(Role::consumer);
+    const bool is_known = is_undisturbed(calm) || now - calm.since() > done_within;
+    if (config == nullptr || !is_known) return std::nullopt;
+    const Duration patience = is_undisturbed(calm) ? 5 * config->commit_interval : done_within / 2;
     for (const auto& [partition, since] : behind_since) {
-      if (now - since <= done_within / 2) continue;
-      return fmt::format("all before offset {} of partition {} is finished, and {} is committed",
-                         progress.end_of(partition), partition, committed.at(partition));
+      if (now - since <= patience) continue;
+      return fmt::format(
+          "all before offset {} of partition {} is finished, and {} is committed: it has been too "
+          "low for {}",
+          progress.end_of(partition), partition, committed.at(partition), to_string(now - since));
     }
     return std::nullopt;
   }
-  // Whoever begins before that does again what is done.
-  Reason judge_begin(const Event& event, const Fetch& fetch) const {
-    const auto begin = told.find({event.node, fetch.partition});
-    const bool counts = fetch.records_max > 0 && begin != told.end() &&
-                        roles.with(event.node, Role::consumer) != nullptr;
-    if (!counts || fetch.offset >= begin->second) return std::nullopt;
-    return fmt::format("{} reads partition {} from offset {}, and was told to go on at {}",
-                       event.node, fetch.partition, fetch.offset, begin->second);
+  Reason judge_refused(NodeId node, const OffsetCommitReply& reply) const {
+    const Offset end = progress.end_of(reply.partition);
+    const bool is_ahead =
+        reply.status != Status::ok && reply.offset > end &&
+        bookmarks.was_sent({node, reply.partition, reply.generation}, reply.offset);
+    if (!is_ahead) return std::nullopt;
+    return fmt::format(
+        "{} wants to commit offset {} of partition {}, and record {} is not finished", node,
+        reply.offset, reply.partition, end);
   }
 };
 
@@ -186,54 +303,68 @@ struct KeysKeepTheirOrder {
 
 // --- QU-L2 ---
 
-// Failures count as often as the consumer hears of them, and for each owner anew.
+// An answer names no attempt, so a copy of "failed" may be taken for a failure, or for nothing. A
+// consumer may park when it has heard so many, and must when so many attempts have surely failed.
 struct PoisonIsParked {
   struct Attempts {
-    std::uint32_t failures = 0;  // of all owners
-    std::uint32_t own = 0;       // of this one
-    Generation generation = 0;
+    std::uint32_t failed = 0;         // surely
+    std::optional<Time> asked_at{};   // of the one that is open
+    bool is_refused = false;          // the store has said "failed" since then
+    std::optional<Time> failed_at{};  // when that word first came
   };
   const Roles& roles;
-  std::map<Place, Attempts> attempts{};
-  std::map<Place, Time> failed_at{};
-  bool is_fine = true;  // nothing was lost, doubled or late
+  Assignments assignments{};
+  std::map<Place, std::uint32_t> heard{};  // by all owners
+  std::map<NodeId, std::map<std::pair<Place, Generation>, Attempts>> attempts{};
 
   Reason observe(const Event& event) {
-    if (event.kind == EventKind::fault) is_fine = false;
+    if (const auto* const said = sent<Applied>(event); said && said->status == Status::failed) {
+      attempts_at(event.peer, *said).is_refused = true;
+    }
     const QueueConfig* const config = roles.with(event.node, Role::consumer);
     if (config == nullptr) return std::nullopt;
-    if (const auto* const one = delivered<Applied>(event)) {
-      if (one->status != Status::failed) return std::nullopt;
-      note_failure(*one);
-      failed_at[{one->partition, one->offset}] = event.time;
+    if (const auto* const told = delivered<HeartbeatReply>(event)) {
+      if (assignments.is_news(event.node, *told)) attempts.erase(event.node);
+    } else if (const auto* const one = delivered<Applied>(event)) {
+      if (one->status == Status::failed) note_failure(event, *one, *config);
     } else if (const auto* const work = sent<Apply>(event)) {
-      const Attempts& known = attempts[{work->partition, work->offset}];
-      const auto latest = failed_at.find({work->partition, work->offset});
-      const bool is_early = known.generation == work->generation && latest != failed_at.end() &&
-                            event.time - latest->second < config->retry_pause / 2;
-      if (is_early) {
-        return fmt::format(
-            "{} tries record {} of partition {} again at once, and it has just failed", event.node,
-            work->offset, work->partition);
-      }
-      const std::uint32_t most = (is_fine ? 1 : 2) * config->attempts_max;
-      const bool is_hopeless = known.generation == work->generation && known.own >= most;
-      if (!is_hopeless) return std::nullopt;
-      return fmt::format("{} tries record {} of partition {} again, and it has failed {} times",
-                         event.node, work->offset, work->partition, known.own);
+      return judge_attempt(event, *work, *config);
     } else if (const auto* const park = sent<Park>(event)) {
-      const Attempts& known = attempts[{park->partition, park->offset}];
-      if (known.failures >= config->attempts_max) return std::nullopt;
-      return fmt::format("{} parks record {} of partition {}, which has failed {} times",
-                         event.node, park->offset, park->partition, known.failures);
+      const std::uint32_t failures = heard[{park->partition, park->offset}];
+      if (failures >= config->attempts_max) return std::nullopt;
+      return fmt::format("{} parks record {} of partition {}, which has failed {} times of {}",
+                         event.node, park->offset, park->partition, failures, config->attempts_max);
     }
     return std::nullopt;
   }
-  void note_failure(const Applied& one) {
-    Attempts& known = attempts[{one.partition, one.offset}];
-    ++known.failures;
-    known.own = known.generation == one.generation ? known.own + 1 : 1;
-    known.generation = one.generation;
+  template <typename Message>
+  Attempts& attempts_at(NodeId node, const Message& message) {
+    return attempts[node][{{message.partition, message.offset}, message.generation}];
+  }
+  // On an answer that takes longer, the consumer may have given up.
+  void note_failure(const Event& event, const Applied& one, const QueueConfig& config) {
+    ++heard[{one.partition, one.offset}];
+    Attempts& known = attempts_at(event.node, one);
+    if (!known.asked_at || event.time - *known.asked_at > config.request_timeout / 2) return;
+    if (!known.failed_at) known.failed_at = event.time;
+    if (!known.is_refused) return;
+    ++known.failed;
+    known.asked_at.reset();
+  }
+  // Its clock may run twice as fast.
+  Reason judge_attempt(const Event& event, const Apply& work, const QueueConfig& config) {
+    Attempts& known = attempts_at(event.node, work);
+    const Attempts before = std::exchange(known, {.failed = known.failed, .asked_at = event.time});
+    if (before.failed_at && event.time - *before.failed_at < config.retry_pause / 2) {
+      return fmt::format(
+          "{} tries record {} of partition {} again {} after it has failed; the "
+          "pause is {}",
+          event.node, work.offset, work.partition, to_string(event.time - *before.failed_at),
+          to_string(config.retry_pause));
+    }
+    if (before.failed < config.attempts_max) return std::nullopt;
+    return fmt::format("{} tries record {} of partition {} again, and it has failed {} times",
+                       event.node, work.offset, work.partition, before.failed);
   }
 };
 

@@ -348,6 +348,7 @@ void Server::send(Context& context, std::uint32_t partition, Stream& stream) con
 }
 
 void Server::handle(Context& context, const Name& /*from*/, const ProduceReply& message) {
+  if (message.origin.producer != producer || message.origin.epoch != epoch) return;
   if (message.status == Status::fenced) {
     is_fenced = true;
     for (auto& [partition, stream] : streams) {

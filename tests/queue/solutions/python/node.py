@@ -218,6 +218,8 @@ class Producer:
         line.due = self.node.now + self.config.request_timeout
 
     def on_ProduceReply(self, sender, message):
+        if (message.origin.producer, message.origin.epoch) != (self.id, self.epoch):
+            return  # it is for the life before
         line = self.lines[message.partition]
         if message.status == "fenced":
             self.fenced = True
@@ -420,7 +422,7 @@ class Broker:
             diverging = EpochEnd(epoch=copy.epoch_at(common), offset=common)
         else:
             copy.ends[sender] = max(end, copy.ends.get(sender, 0))
-            if end >= copy.mark:
+            if end == len(copy.log) or end > copy.mark:
                 copy.in_time[sender] = self.node.now
             if sender not in copy.isr and copy.wish is None and end >= max(copy.mark, copy.start):
                 copy.wish = copy.isr + [sender]
