@@ -111,11 +111,11 @@ TEST_CASE("a leader wants a follower out that is behind, and no other") {
 }
 
 TEST_CASE("a leader wants other in-sync replicas than there are") {
-  for (const auto& wish : std::vector<std::vector<NodeId>>{{n1}, {n2, n1}, {n1, n2, n2}}) {
+  for (const auto& wish : std::vector<std::vector<NodeId>>{{n1}, {n2}, {n2, n1}, {n1, n2, n2}}) {
     QueueCourt court("QU-L5");
     for (const NodeId one : {n1, n2}) court.emits(c1, Given{one, {.role = Role::broker}});
     court.emits(k1, StateChanged{{0, 1, n1, {n1, n2}}});
-    CHECK(court.sends(n1, k1, AlterIsr{0, 1, wish}) == (wish.size() > 1));
+    CHECK(court.sends(n1, k1, AlterIsr{0, 1, wish}) == (wish != std::vector{n1}));
   }
 }
 
@@ -273,6 +273,9 @@ TEST_CASE("a producer is told when all copies have its record, and not only when
   for (const bool has_it : {false, true}) {
     for (const bool is_told : {false, true}) {
       QueueCourt court("QU-L7");  // n2 has the other copy
+      court.emits(c1, Given{n1, {.role = Role::broker}});
+      court.sends(n1, k1, BrokerHeartbeat{5});
+      court.gets(n1, k1, PartitionStates{5, {{0, 1, n1, {n1, n2}}}});
       court.gets(n1, p1, Produce{0, origin, {"a", 1}, Acks::all});
       court.sends(n1, n2, ReplicaFetchReply{0, 1, 0, 0, {entry}, 0, {}});
       court.gets(n1, n2, ReplicaFetch{0, 1, has_it ? 1U : 0U, 1});

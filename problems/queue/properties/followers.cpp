@@ -34,7 +34,7 @@ struct LaggardsLeave {
   std::map<Partition, Latest> wishes{};
   // From which offset on it was sent entries last, and since when.
   std::map<std::pair<Partition, NodeId>, std::pair<Offset, Time>> missing{};
-  std::map<std::pair<Partition, NodeId>, Time> leads_since{};  // as it was told
+  std::map<std::pair<Partition, NodeId>, Latest> leads_since{};  // as it was told
 
   Reason observe(const Event& event) {
     if (const auto* const changed = output_of<StateChanged>(event)) {
@@ -63,7 +63,7 @@ struct LaggardsLeave {
   void note_leader(const Event& event, Partition partition) {
     const PartitionState* const state = told.find(event.node, partition);
     if (state != nullptr && state->leader == event.node) {
-      leads_since.try_emplace({partition, event.node}, event.time);
+      leads_since.try_emplace({partition, event.node}, Latest{state->epoch, event.time});
     } else {
       leads_since.erase({partition, event.node});
     }
@@ -94,10 +94,11 @@ struct LaggardsLeave {
     if (!wanted.contains(event.node)) {
       return fmt::format("{} leads, and leaves itself out of those in sync", event.node);
     }
-    const Duration led_for = event.time - value_at(leads_since, {wish.partition, event.node});
+    const Latest begin = value_at(leads_since, {wish.partition, event.node});
+    const Duration led_for = event.time - begin.at;
     for (const NodeId member : state.isr) {
       if (wanted.contains(member)) continue;
-      if (led_for < config->replica_lag_max / 3) {
+      if (begin.epoch == wish.epoch && led_for < config->replica_lag_max / 3) {
         return fmt::format("{} has led for {}, and wants {} out of sync already", event.node,
                            to_string(led_for), member);
       }
