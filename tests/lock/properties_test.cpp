@@ -315,6 +315,12 @@ TEST_CASE("LK-L5 lets nobody give up whose lease is certain to live") {
     court.happens(EventKind::restart, n3);  // a disturbance: it may not have been able to renew
     CHECK_FALSE(court.emits(n1, Lost{2}));
   }
+  SUBCASE("work that hangs is given back, and not lost") {
+    court.now = longest_work;
+    court.sends(n1, s1, LeaseKeepAliveRequest{2, 100});
+    court.gets(n1, s1, LeaseKeepAliveResponse{2, 100, 5});
+    CHECK(court.emits(n1, Lost{2}));
+  }
   SUBCASE("told by the store it must") {
     court.now = 1500ms;
     court.gets(n1, s1, LeaseKeepAliveResponse{2, 100, 0});
@@ -406,6 +412,73 @@ TEST_CASE("LK-S11 counts what a round has added, by the task") {
     CHECK_FALSE(court.emits(r1, Served{n1, 2, Access::write, 2, 2, true}));
     CHECK(court.emits(r1, Served{n1, 3, Access::write, 2, 3}));
   }
+}
+
+TEST_CASE("LK-S11 wants a rest before each round") {
+  LockCourt court("LK-S11");
+  court.emits(r1, Task{.client = n1, .first_after = 100ms, .rounds = 2, .pause_between = 1s});
+  SUBCASE("before the first") {
+    CHECK(court.emits(n1, Requested{}));
+  }
+  court.now = 100ms;
+  CHECK_FALSE(court.emits(n1, Requested{}));
+  court.acquires(n1, 2, 100);
+  SUBCASE("after a release") {
+    court.emits(n1, Released{2});
+    CHECK(court.emits(n1, Requested{}));
+  }
+  SUBCASE("after a loss") {
+    court.emits(n1, Lost{2});
+    CHECK(court.emits(n1, Requested{}));
+  }
+  SUBCASE("a fast clock will do") {
+    court.emits(n1, Released{2});
+    court.now += 990ms;
+    CHECK_FALSE(court.emits(n1, Requested{}));
+  }
+}
+
+TEST_CASE("LK-S11 lets a released round be done again only if its lease may have ended") {
+  LockCourt court("LK-S11");
+  court.emits(r1, Task{.client = n1, .rounds = 1});
+  court.sends(n1, s1, LeaseGrantRequest{1, 5});
+  court.gets(n1, s1, LeaseGrantResponse{1, 100, 5});
+  court.queues(n1, 2, 100);
+  court.acquires(n1, 2, 100);
+  court.emits(n1, Released{2});
+  court.happens(EventKind::lose, n1);
+  SUBCASE("after one lost message") {
+    court.now = 400ms;
+    CHECK(court.emits(n1, Requested{}));
+  }
+  SUBCASE("at its deadline") {
+    court.now = 4900ms;
+    CHECK_FALSE(court.emits(n1, Requested{}));
+  }
+}
+
+TEST_CASE("LK-L9 blames no waiter before the key that was given back has gone") {
+  LockCourt court("LK-L9");
+  court.queues(n1, 2, 100);
+  court.queues(n2, 3, 200);
+  court.acquires(n1, 2, 100);
+  court.now = 1s;
+  court.emits(n1, Released{2});
+  CHECK_FALSE(court.ends(4s));
+  court.now = 5s;
+  court.removes(2, 4, Cause::expired);
+  CHECK_FALSE(court.ends(5080ms));
+  CHECK(court.ends(5081ms));
+}
+
+TEST_CASE("LK-W7 is not seen of an owner that leaves its work out") {
+  LockCourt court("LK-W7");
+  court.queues(n1, 2, 100);
+  court.acquires(n1, 2, 100);
+  CHECK_FALSE(court.emits(n1, Released{2}));
+  court.acquires(n1, 2, 100);
+  court.now = 10s;
+  CHECK(court.emits(n1, Released{2}));
 }
 
 TEST_CASE("LK-L6 gives a release that was lost three request time-outs") {

@@ -54,6 +54,14 @@ TEST_CASE("the reference breaks nothing in any scenario, whatever faults are dra
   }
 }
 
+TEST_CASE("a run that ends while the lock of a dead owner is waited for has not judged LK-L1") {
+  const auto result =
+      run_of(problem(), scenario_named(problem(), "holder-crash"), {.seed = 1, .length = 2s});
+  CHECK(std::any_of(result.verdicts.begin(), result.verdicts.end(), [](const auto& one) {
+    return one.text.id == "LK-L1" && one.outcome == check::Verdict::Outcome::not_judged;
+  }));
+}
+
 TEST_CASE("the counter comes to the number of clients, and they own in the order they came") {
   const auto counters = picked<std::int64_t>("crowd", 20, [](const Event& event, auto& values) {
     const auto* const served = output_of<Served>(event);

@@ -103,6 +103,11 @@ struct OnlyOwnersAsk {
 
 // --- LK-S11 ---
 
+// By a client's clock, which may be fast.
+constexpr Duration at_least(Duration time) {
+  return time * 98 / 100;
+}
+
 struct RoundsAreDoneOnce {
   struct Round {
     bool is_owner = false;
@@ -110,34 +115,66 @@ struct RoundsAreDoneOnce {
     Time acquired_at{};
     std::uint32_t written = 0;      // increments that have taken effect
     std::uint32_t rounds_done = 0;  // in this life
+    bool was_released = false;      // and no other has begun since
+  };
+  struct Rest {
+    Time since{};
+    Duration length{};
   };
 
+  const Ledger& ledger;
   const Trouble& trouble;
+  const Certainty& certainty;
   std::map<NodeId, Task> tasks;
   std::map<NodeId, Round> rounds;
+  std::map<NodeId, Rest> rests;  // before the next round; none is asked for after a crash
 
   Reason observe(const Event& event) {
-    if (const auto* const task = output_of<Task>(event)) tasks[task->client] = *task;
-    if (is_crash(event)) rounds.erase(event.node);
+    if (const auto* const told = output_of<Task>(event)) {
+      const bool is_news = tasks.try_emplace(told->client, *told).second;
+      if (is_news) rests[told->client] = {event.time, told->first_after};
+    }
+    if (is_crash(event)) {
+      rounds.erase(event.node);
+      rests.erase(event.node);
+    }
     const auto task = tasks.find(event.node);
     if (const auto* const acquired = output_of<Acquired>(event)) {
       Round& round = rounds[event.node];
-      round = {true, acquired->token, event.time, 0, round.rounds_done};
-    } else if (output_of<Lost>(event) != nullptr) {
+      round = {true, acquired->token, event.time, 0, round.rounds_done, false};
+    } else if (output_of<Lost>(event) != nullptr && task != tasks.end()) {
       rounds[event.node].is_owner = false;
+      rests[event.node] = {event.time, task->second.pause_between};
     } else if (const auto* const served = output_of<Served>(event)) {
       return note(*served);
     } else if (output_of<Released>(event) != nullptr && task != tasks.end()) {
       return judge_release(event, task->second);
     } else if (output_of<Requested>(event) != nullptr && task != tasks.end()) {
-      // Whoever was disturbed at its last release may not know that it is done.
-      const bool was_disturbed = trouble.harmed_at() != Time::min();
-      const bool has_more = rounds[event.node].rounds_done < task->second.rounds;
-      if (has_more || was_disturbed) return std::nullopt;
-      return fmt::format("{} begins another round, and has done all {}", event.node,
-                         task->second.rounds);
+      return judge_beginning(event, task->second);
     }
     return std::nullopt;
+  }
+
+  Reason judge_beginning(const Event& event, const Task& task) {
+    Round& round = rounds[event.node];
+    if (std::exchange(round.was_released, false) && may_doubt_release(event)) --round.rounds_done;
+    if (round.rounds_done >= task.rounds) {
+      return fmt::format("{} begins another round, and has done all {}", event.node, task.rounds);
+    }
+    const Rest rest = std::exchange(rests[event.node], {});
+    const Duration rested = event.time - rest.since;
+    const bool is_early = rested < at_least(rest.length);
+    if (!is_early || trouble.clocks().were_wrong_since(event.node, rest.since)) return std::nullopt;
+    return fmt::format("{} begins a round after {}ms, and was to wait for {}ms", event.node,
+                       rested / 1ms, rest.length / 1ms);
+  }
+
+  // Whose lease may have ended while it gave the lock back may take that round for lost.
+  bool may_doubt_release(const Event& event) const {
+    const Certainty::Lease& lease = certainty.of(value_at(ledger.latest, event.node).lease);
+    const bool was_disturbed = trouble.harmed_at() != Time::min();
+    return was_disturbed && (!lease.is_beyond_doubt(event.time) ||
+                             trouble.clocks().were_wrong_since(event.node, lease.renewed_at));
   }
 
   Reason note(const Served& served) {
@@ -157,9 +194,10 @@ struct RoundsAreDoneOnce {
   Reason judge_release(const Event& event, const Task& task) {
     Round& round = rounds[event.node];
     ++round.rounds_done;
+    round.was_released = true;
+    rests[event.node] = {event.time, task.pause_between};
     const bool was_owner = std::exchange(round.is_owner, false);
-    const Duration hangs_after = task.hold_max * 98 / 100;
-    const bool may_be_short = event.time - round.acquired_at >= hangs_after ||
+    const bool may_be_short = event.time - round.acquired_at >= at_least(task.hold_max) ||
                               trouble.clocks().were_wrong_since(event.node, round.acquired_at);
     if (!was_owner || may_be_short || round.written == task.increments) return std::nullopt;
     return fmt::format(
@@ -186,8 +224,8 @@ std::vector<Property> conduct_properties() {
       check::always<RoundsAreDoneOnce>(
           {"LK-S11", "Each round once",
            "A round that ends in Released has added its increments to the counter, no fewer "
-           "unless its work hung, and never more; undisturbed, a client does no more rounds than "
-           "asked.",
+           "unless its work hung, and never more; a client rests before each round, and does no "
+           "more of them than asked.",
            "the exercise"})};
 }
 

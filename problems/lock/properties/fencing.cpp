@@ -1,4 +1,4 @@
-// What must hold at the resource, LK-S2 and LK-S8, and the sometimes-properties LK-W1 to LK-W6
+// What must hold at the resource, LK-S2 and LK-S8, and the sometimes-properties LK-W1 to LK-W7
 // (witnesses that a run was worth judging).
 //
 // Whose a request is, is not seen by its token, which may be wrong, but by when it left: it belongs
@@ -126,6 +126,19 @@ struct TwoBelieve {
   }
 };
 
+struct LeaseIsOutlasted {
+  const Ledger& ledger;
+  std::map<NodeId, Time> acquired_at;
+
+  Reason observe(const Event& event) {
+    if (output_of<Acquired>(event) != nullptr) acquired_at[event.node] = event.time;
+    if (output_of<Released>(event) == nullptr) return std::nullopt;
+    const Duration held = event.time - value_at(acquired_at, event.node);
+    if (held < 2 * ledger.longest_ttl * Duration(1s)) return std::nullopt;
+    return fmt::format("{} has held the lock for {}ms", event.node, held / 1ms);
+  }
+};
+
 }  // namespace
 
 std::vector<Property> fencing_properties() {
@@ -156,21 +169,23 @@ std::vector<Property> witnesses() {
     if (one.token == 0) return std::nullopt;
     return fmt::format("{} shows token {}", one.client, one.token);
   };
-  return {
-      check::seen<Acquired>("LK-W1", "the lock is acquired", "A client acquires the lock.",
-                            acquired),
-      check::sometimes<LockChangesHands>(
-          "LK-W2", "the lock changes hands",
-          "Two clients say that they want the lock, and own it one after the other."),
-      check::seen<Served>("LK-W3", "the counter is written", "A client writes the counter.",
-                          written),
-      check::seen<Refused>("LK-W4", "a stale request arrives",
-                           "The resource refuses a request of an owner that was.", stale),
-      check::sometimes<TwoBelieve>(
-          "LK-W5", "two believe",
-          "Two clients believe at once that they own the lock, which no lock can prevent."),
-      check::seen<Served>("LK-W6", "tokens are shown",
-                          "A client shows the resource a fencing token, and is served.", shown)};
+  return {check::seen<Acquired>("LK-W1", "the lock is acquired", "A client acquires the lock.",
+                                acquired),
+          check::sometimes<LockChangesHands>(
+              "LK-W2", "the lock changes hands",
+              "Two clients say that they want the lock, and own it one after the other."),
+          check::seen<Served>("LK-W3", "the counter is written", "A client writes the counter.",
+                              written),
+          check::seen<Refused>("LK-W4", "a stale request arrives",
+                               "The resource refuses a request of an owner that was.", stale),
+          check::sometimes<TwoBelieve>(
+              "LK-W5", "two believe",
+              "Two clients believe at once that they own the lock, which no lock can prevent."),
+          check::seen<Served>("LK-W6", "tokens are shown",
+                              "A client shows the resource a fencing token, and is served.", shown),
+          check::sometimes<LeaseIsOutlasted>(
+              "LK-W7", "work outlasts the TTL",
+              "An owner waits `work` before each write, and so holds the lock for twice the TTL.")};
 }
 
 }  // namespace dsys::lock

@@ -1,4 +1,4 @@
-// Liveness, LK-L1, LK-L2 and LK-L5 to LK-L8; fairness.cpp has the two about the queue. Time limits
+// Liveness, LK-L1, LK-L2 and LK-L5 to LK-L9; fairness.cpp has the two about the queue. Time limits
 // run only while the store is up and nobody is disturbed (trouble.hpp). What each grants after a
 // disturbance stands above it.
 #include "problems/lock/properties/judges.hpp"
@@ -34,29 +34,42 @@ struct TheLockIsGrantedAgain {
 
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
 
+  Duration waits_for() const { return wanting.since.empty() ? Duration{} : patience(); }
+
+  bool is_held() const {
+    const auto owner = ledger.owner();
+    return owner && trouble.is_up(*owner);
+  }
+  Duration patience() const {
+    return lease_and_slack(ledger) + (is_held() ? longest_work : Duration{});
+  }
+
   Reason judge(Time now) const {
     if (!trouble.is_quiet(now)) return std::nullopt;
-    const auto owner = ledger.owner();
-    const bool is_held = owner && trouble.is_up(*owner);
-    const Duration limit = lease_and_slack(ledger) + (is_held ? longest_work : Duration{});
+    const Duration limit = patience();
     for (const auto& [client, since] : wanting.since) {
       const Time begin = std::max({since, trouble.since(), moved_at});
       if (now - begin <= limit) continue;
+      const auto owner = ledger.owner();
       return fmt::format("{} waits for the lock since {}ms; {}", client, since / 1ms,
-                         !owner    ? "nobody owns it"
-                         : is_held ? fmt::format("{} holds it, and its work hangs", *owner)
-                                   : fmt::format("its owner, {}, is dead", *owner));
+                         !owner      ? "nobody owns it"
+                         : is_held() ? fmt::format("{} holds it, and its work hangs", *owner)
+                                     : fmt::format("its owner, {}, is dead", *owner));
     }
     return std::nullopt;
   }
 };
 
-// --- LK-L2 ---
+// --- LK-L2 and LK-L9 ---
+
+// From when on a hand-over is judged: all of it, or only the part that is the waiter's.
+enum class From : std::uint8_t { release, removal };
 
 // After harm it grants: a release may have been lost (LK-L6 asks for it again); a waiter that was
 // there before may have lost its watch, so only LK-L1 is asked for it; and the key of a client that
 // is dead, or not waiting, may stand before it until its lease ends.
-struct ReleaseIsPrompt {
+template <From from>
+struct HandOverIsPrompt {
   struct HandOver {
     NodeId by{};
     Revision key = 0;
@@ -82,8 +95,15 @@ struct ReleaseIsPrompt {
 
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
 
+  Duration waits_for() const { return is_owed() && next_waiter() ? hand_over_within : Duration{}; }
+
+  bool is_owed() const {
+    if (!hand_over) return false;
+    return from == From::release || value_at(ledger.keys, hand_over->key).removed_at != 0;
+  }
+
   Reason judge(Time now) const {
-    if (!hand_over || !trouble.is_quiet(now)) return std::nullopt;
+    if (!is_owed() || !trouble.is_quiet(now)) return std::nullopt;
     const Time begin = std::max({hand_over->at, trouble.since(), removed_at});
     if (now - begin <= hand_over_within) return std::nullopt;
     const auto waiter = next_waiter();
@@ -144,9 +164,9 @@ struct HoldersKeepIt {
     if (is_crash(event)) held_since.erase(event.node);
     const auto since = owner ? held_since.find(*owner) : held_since.end();
     if ((!has_expired && !gives_up) || since == held_since.end()) return std::nullopt;
+    if (auto early = gives_up ? judge_giving_up(event) : std::nullopt) return early;
     if (event.time - since->second >= longest_work) return std::nullopt;
-    auto early = gives_up ? judge_giving_up(event) : std::nullopt;
-    return early ? early : judge_loss(*owner, event.time);
+    return judge_loss(*owner, event.time);
   }
 
   Reason judge_loss(NodeId owner, Time now) const {
@@ -159,10 +179,9 @@ struct HoldersKeepIt {
                        (now - held_since.at(owner)) / 1ms);
   }
 
-  // A careful client may keep a fifth of the TTL as a margin.
   Reason judge_giving_up(const Event& event) const {
     const Certainty::Lease& lease = certainty.of(ledger.latest.at(event.node).lease);
-    const bool is_alive = event.time + lease.ttl / 5 < lease.until;
+    const bool is_alive = lease.is_beyond_doubt(event.time);
     const bool was_told = told.contains(event.node);
     const bool may_know = !trouble.clocks().were_wrong_since(event.node, lease.renewed_at);
     if (!is_alive || was_told || !may_know) return std::nullopt;
@@ -224,6 +243,8 @@ struct ReleasesAreRepeated {
 
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
 
+  Duration waits_for() const { return open.empty() ? Duration{} : repeat_within; }
+
   Reason judge(Time now) const {
     if (!trouble.is_quiet(now)) return std::nullopt;
     for (const auto& [client, release] : open) {
@@ -266,17 +287,28 @@ struct RoundsGoOn {
 
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
 
+  Duration waits_for() const {
+    Duration longest{};
+    for (const auto& [client, since] : idle_since) {
+      longest = std::max(longest, patience_with(client).value_or(Duration{}));
+    }
+    return longest;
+  }
+
+  // None: it has no round left to do.
+  std::optional<Duration> patience_with(NodeId client) const {
+    const auto found = tasks.find(client);
+    if (found == tasks.end()) return std::nullopt;
+    const Task& task = found->second;
+    if (value_at(rounds_done, client) >= task.rounds) return std::nullopt;
+    return std::max(task.first_after, task.pause_between) + lease_and_slack(ledger);
+  }
+
   Reason judge(Time now) const {
     if (!trouble.is_quiet(now)) return std::nullopt;
     for (const auto& [client, since] : idle_since) {
-      const auto found = tasks.find(client);
-      if (found == tasks.end()) continue;
-      const Task& task = found->second;
-      const auto done = rounds_done.find(client);
-      if (done != rounds_done.end() && done->second >= task.rounds) continue;
-      const Duration pause = std::max(task.first_after, task.pause_between);
-      const Time due = std::max(since, trouble.since()) + pause + lease_and_slack(ledger);
-      if (now <= due) continue;
+      const auto patience = patience_with(client);
+      if (!patience || now <= std::max(since, trouble.since()) + *patience) continue;
       return fmt::format("{} has rounds left to do, and does not ask for the lock since {}ms",
                          client, since / 1ms);
     }
@@ -311,6 +343,8 @@ struct LossIsReported {
 
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
 
+  Duration waits_for() const { return lost_at.empty() ? Duration{} : lease_and_slack(ledger); }
+
   Reason judge(Time now) const {
     if (!trouble.is_quiet(now)) return std::nullopt;
     for (const auto& [client, at] : lost_at) {
@@ -330,7 +364,7 @@ std::vector<Property> liveness_properties() {
                "When the owner has crashed, or its work hangs for good, a waiter owns the lock "
                "within the lease's TTL, or the maximum hold time and the TTL.",
                "etcd docs, lease API; Burrows 2006, 2.4"}),
-          check::eventually<ReleaseIsPrompt>(
+          check::eventually<HandOverIsPrompt<From::release>>(
               {"LK-L2", "Prompt release",
                "After a release the next waiter owns the lock within eight messages, whatever the "
                "TTL, unless something that it needs has been lost.",
@@ -351,7 +385,12 @@ std::vector<Property> liveness_properties() {
                "the exercise"}),
           check::eventually<LossIsReported>(
               {"LK-L8", "Reported loss",
-               "An owner whose lease has ended reports that, within a TTL.", "the exercise"})};
+               "An owner whose lease has ended reports that, within a TTL.", "the exercise"}),
+          check::eventually<HandOverIsPrompt<From::removal>>(
+              {"LK-L9", "No missed wake-up",
+               "Once the key that was given back has gone, the next waiter owns the lock within "
+               "eight messages, unless something that it needs has been lost.",
+               "etcd client, waitDeletes"})};
 }
 
 }  // namespace dsys::lock

@@ -122,6 +122,9 @@ struct Certainty {
     Duration ttl{};
     Time renewed_at{};  // the renewal that was answered left then
     Time until{};
+
+    // A careful client may keep a fifth of the TTL as a margin.
+    bool is_beyond_doubt(Time now) const { return now + ttl / 5 < until; }
   };
 
   std::map<std::pair<NodeId, Call>, Time> sent_at;
