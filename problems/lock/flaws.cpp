@@ -291,7 +291,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
     {.id = "lock.watch-gap",
      .story = "The watch begins when it arrives, not where the reading ended: what happened "
               "between is missed.",
-     .exposures = {{"LK-L2", "missed-wakeup", 1}},
+     .exposures = {{"LK-L2", "missed-wakeup", 1}, {"LK-L9", "missed-wakeup", 1}},
      .rules = &watch_gap},
     {.id = "lock.retry-new-key",
      .story = "Each attempt puts a key of another name: after a lost answer the client waits "
