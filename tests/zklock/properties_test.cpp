@@ -575,6 +575,100 @@ TEST_CASE("ZK-L6 sees a znode that is left, and a lock that is had after giving 
   CHECK_FALSE(again.owns(n1, 1));
 }
 
+TEST_CASE("ZK-S6 counts neither a znode that is told of again, nor one of an earlier life") {
+  LockCourt court("ZK-S6");
+  court.wants(n1);
+  court.stands(n1, 1);
+  court.crashes(n1);
+  court.wants(n1);
+  CHECK_FALSE(court.stands(n1, 1));
+  CHECK_FALSE(court.stands(n1, 2));  // asked for before the crash
+  court.open(1004, n1);
+  CHECK_FALSE(court.stands(n1, 3));
+  CHECK(court.stands(n1, 4));
+}
+
+TEST_CASE("ZK-S8 wants the answer to the last write before the release") {
+  LockCourt court("ZK-S8");
+  court.emits(r1, task);
+  court.owns(n1, 1);
+  CHECK_FALSE(increments(court, 1));
+  court.now += 100ms;
+  CHECK_FALSE(court.sends(n1, r1, WriteRequest{3, 1, 8}));
+  CHECK_FALSE(court.emits(r1, Served{n1, 3, Access::write, 1, 8}));
+  CHECK(court.releases(n1, 1));
+}
+
+TEST_CASE("ZK-S8 wants one errand, after the work; and no read of a client that only holds") {
+  Tasked other = task;
+  other.errand = "log";
+  LockCourt court("ZK-S8");
+  court.emits(r1, other);
+  court.owns(n1, 1);
+  SUBCASE("too early") {
+    CHECK(court.emits(n1, Acquired{"log", 2, 1001}));
+  }
+  SUBCASE("twice") {
+    court.now = 100ms;
+    CHECK_FALSE(court.emits(n1, Acquired{"log", 2, 1001}));
+    court.emits(n1, Released{"log", 2});
+    CHECK(court.emits(n1, Acquired{"log", 3, 1001}));
+  }
+  SUBCASE("a read") {
+    other.increments = 0;
+    court.emits(r1, other);
+    CHECK(court.sends(n1, r1, ReadRequest{1, 1}));
+  }
+}
+
+TEST_CASE("ZK-L5 waits for a server that lags, unless the client has hidden what it had seen") {
+  for (const Zxid told : {Zxid{7}, Zxid{0}}) {
+    LockCourt court("ZK-L5");
+    connect(court);
+    court.gets(n1, s1, PingResponse{.call = 3, .zxid = 7});
+    court.sends(n1, s2, ConnectRequest{.call = 4, .session = 1001, .last_zxid = told});
+    court.gets(n1, s2, ConnectResponse{4, 1001, 4s});
+    court.wants(n1);
+    court.stands(n1, 8);
+    court.now = 500ms;
+    court.sends(s2, s1, JoinRequest{});
+    court.now = 3s;
+    CHECK(court.ends() == (told == 0));
+    court.gets(s2, s1, NewLeader{});
+    court.now = 9s;
+    CHECK(court.ends());
+  }
+}
+
+TEST_CASE("ZK-L9 sees a waiter that sends no pings, and not a client that wants nothing") {
+  LockCourt court("ZK-L9");
+  connect(court);
+  court.now = 9s;
+  CHECK_FALSE(court.wants(n1));
+  court.now += 2600ms;
+  CHECK_FALSE(court.sends(n1, s1, PingRequest{3}));
+  court.now += 2700ms;
+  CHECK(court.sends(n1, s1, PingRequest{4}));
+}
+
+TEST_CASE("ZK-L7 counts from the sending of what was answered late") {
+  LockCourt court("ZK-L7");
+  connect(court);
+  court.owns(n1, 1);
+  court.now = 1s;
+  court.sends(n1, s1, PingRequest{3});
+  court.now = 3s;
+  court.gets(n1, s1, PingResponse{.call = 3});
+  SUBCASE("too early") {
+    court.now = 3900ms;
+    CHECK(court.emits(n1, Lost{"job", 1}));
+  }
+  SUBCASE("at its deadline") {
+    court.now = 4900ms;
+    CHECK_FALSE(court.emits(n1, Lost{"job", 1}));
+  }
+}
+
 TEST_CASE("ZK-L7 sees a lock given up too early, and not one whose session has ended") {
   LockCourt early("ZK-L7");
   connect(early);

@@ -90,6 +90,11 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("when all lose power at once, the znodes that the next leader tells of are no orphans") {
+  check_holds(run_of(problem(), scenario_named(problem(), "hand-over"),
+                     {.seed = 1, .faults = {"150ms power-loss *", "1s restart *"}}));
+}
+
 TEST_CASE("the queue moves in order, by one event and one listing, with 2 waiters, 10 or 50") {
   for (const unsigned waiters : {2U, 10U, 50U}) {
     CAPTURE(waiters);

@@ -1,6 +1,6 @@
 // How a client does its work, and what it tells of it: ZK-S8 (all of the work, once), ZK-S9 (each
-// report has its place), ZK-S10 (one request a round) and ZK-L8 (it carries on). What a client is
-// to do is told to the judges by Tasked.
+// report has its place), ZK-S10 (one request a round), ZK-L8 (it carries on) and ZK-L9 (it pings).
+// What a client is to do is told to the judges by Tasked.
 #include "problems/zklock/properties/judges.hpp"
 
 #include <fmt/format.h>
@@ -25,6 +25,7 @@ struct Work {
   Time acquired_at{};
   Call answered = 0;                  // the latest question that the resource has answered ...
   std::optional<Time> answered_at{};  // ... and when it did for the first time
+  Call latest_write = 0;
   unsigned written = 0;
   bool errand_is_done = false;
 };
@@ -47,7 +48,11 @@ struct AllOfTheWork {
       } else if (task->errand.empty() || acquired->lock != task->errand) {
         return fmt::format("{} acquires the lock \"{}\", which its task does not name", event.node,
                            acquired->lock);
+      } else if (work.owns) {
+        return judge_errand(event, *task, work);
       }
+    } else if (task->increments == 0 && check::sent<ReadRequest>(event) != nullptr) {
+      return fmt::format("{} reads the counter, and was only to hold the lock", event.node);
     } else if (const auto* const lost = output_of<Lost>(event)) {
       if (lost->lock == task->lock) work.owns = false;
     } else if (const auto* const released = output_of<Released>(event)) {
@@ -70,13 +75,20 @@ struct AllOfTheWork {
     std::erase_if(sent_in, [&](const auto& one) { return one.first.client == client; });
   }
 
+  Reason judge_errand(const Event& event, const Tasked& task, const Work& work) const {
+    if (work.errand_is_done) return fmt::format("{} does its errand twice in a round", event.node);
+    if (!judge_time(event, work.acquired_at, task)) return std::nullopt;
+    return fmt::format("{} does its errand before its work is over", event.node);
+  }
+
   Reason judge_write(const Event& event, const WriteRequest& write, const Tasked& task,
-                     const Work& work) {
+                     Work& work) {
     const bool is_new = sent_in
                             .try_emplace(SentRequest{event.node, write.call, write.token},
                                          work.owns ? work.ownership : 0)
                             .second;
     if (!is_new || !work.owns || task.kind == LockKind::read) return std::nullopt;
+    work.latest_write = write.call;
     if (!work.answered_at) {
       return fmt::format("{} writes the counter, which it has not read since it owns the lock",
                          event.node);
@@ -114,9 +126,12 @@ struct AllOfTheWork {
     }
     const bool only_holds = task.increments == 0 || task.kind == LockKind::read;
     if (only_holds) return judge_time(event, work.acquired_at, task);
-    if (work.written == task.increments) return std::nullopt;
-    return fmt::format("{} gives the lock back after {} of {} increments", event.node, work.written,
-                       task.increments);
+    if (work.written != task.increments) {
+      return fmt::format("{} gives the lock back after {} of {} increments", event.node,
+                         work.written, task.increments);
+    }
+    if (work.answered >= work.latest_write) return std::nullopt;
+    return fmt::format("{} gives the lock back before its write is answered", event.node);
   }
 };
 
@@ -274,9 +289,13 @@ struct OneRequestARound {
 
 // --- ZK-L8 ---
 
+constexpr Duration step_within = 1s;     // beside work and rest
+constexpr Duration errand_within = 10s;  // a dead client may stand before it
+
 struct CarriesOn {
   const Tasks& tasks;
   const Peace& peace;
+  const Lag& lag;
   const Rounds& rounds;
   std::map<NodeId, Time> owners;  // since when each has made no progress
   std::map<NodeId, bool> errand_is_due;
@@ -313,27 +332,75 @@ struct CarriesOn {
 
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
 
+  Duration waits_for() const {
+    Duration longest{};
+    for (const auto& [client, task] : tasks.of) {
+      const auto round = rounds.of.find(client);
+      if (round != rounds.of.end() && is_to_begin(round->second, task)) {
+        longest = std::max(longest, rest_before(round->second, task) + step_within);
+      }
+      if (owners.contains(client)) longest = std::max(longest, patience_with_owner(task));
+    }
+    return longest == Duration{} ? longest : peace.with_settling(longest);
+  }
+
+  static bool is_to_begin(const Round& round, const Tasked& task) {
+    return !round.is_open && round.done < task.rounds;
+  }
+  Duration patience_with_owner(const Tasked& task) const {
+    return task.work + step_within + (value_at(errand_is_due, task.client) ? errand_within : 0s);
+  }
+
   Reason judge(Time now) const {
-    constexpr Duration step_within = 1s;     // beside work and rest
-    constexpr Duration errand_within = 10s;  // a dead client may stand before it
     if (!peace.is_calm()) return std::nullopt;
+    const Time unhindered = std::max(peace.settled_at(), lag.excused_until);
     for (const auto& [client, task] : tasks.of) {
       const auto round = rounds.of.find(client);
       if (round == rounds.of.end()) continue;
       const auto owner = owners.find(client);
-      const auto rests_since = std::max(round->second.since, peace.settled_at());
+      const auto rests_since = std::max(round->second.since, unhindered);
       const Duration rest = rest_before(round->second, task);
-      const bool is_to_begin = !round->second.is_open && round->second.done < task.rounds;
-      if (is_to_begin && now - rests_since > rest + step_within) {
+      if (is_to_begin(round->second, task) && now - rests_since > rest + step_within) {
         return fmt::format("{} has {} of its {} rounds to do, and does not begin the next", client,
                            task.rounds - round->second.done, task.rounds);
       }
       if (owner == owners.end()) continue;
-      const bool has_errand = errand_is_due.at(client);
-      const Duration most = task.work + step_within + (has_errand ? errand_within : 0s);
-      if (now - std::max(owner->second, peace.settled_at()) <= most) continue;
+      if (now - std::max(owner->second, unhindered) <= patience_with_owner(task)) continue;
       return fmt::format("{} owns the lock {}, and does nothing since {}ms", client, task.lock,
                          owner->second / 1ms);
+    }
+    return std::nullopt;
+  }
+};
+
+// --- ZK-L9 ---
+
+// Who leaves a ping out because it has just sent something else is silent for up to two thirds of
+// the timeout.
+struct SessionsAreKeptAlive {
+  const Peace& peace;
+  const Hearings& hearings;
+  const Rounds& rounds;
+  std::map<NodeId, Time> silent_since;
+
+  Reason observe_before(const Event& event) {
+    Reason late = judge(event.time);
+    const bool asks =
+        event.kind == EventKind::send && is_client(event.node) && is_server(event.peer);
+    if (asks || output_of<Requested>(event) != nullptr) silent_since[event.node] = event.time;
+    return late;
+  }
+
+  Reason judge(Time now) const {
+    constexpr Duration slack = 20ms;
+    for (const auto& [client, since] : silent_since) {
+      const Hearing& hearing = value_at(hearings.of, client);
+      const bool needs_session = hearing.is_connected && value_at(rounds.of, client).is_open;
+      const Duration silence = now - std::max(since, peace.settled_at());
+      if (!needs_session || silence <= hearing.timeout * 2 / 3 + slack) continue;
+      if (!peace.is_calm()) return std::nullopt;
+      return fmt::format("{} needs its session of {}, and has sent {} no ping since {}ms", client,
+                         to_string(hearing.timeout), hearing.server, since / 1ms);
     }
     return std::nullopt;
   }
@@ -361,7 +428,12 @@ std::vector<Property> conduct_properties() {
               {"ZK-L8", "Carries on",
                "An owner that nobody disturbs goes on with its work; and who has rounds to do "
                "begins the next.",
-               "the exercise"})};
+               "the exercise"}),
+          check::eventually<SessionsAreKeptAlive>(
+              {"ZK-L9", "Sends pings",
+               "Who owns the lock or waits for it is never silent towards its server for more than "
+               "two thirds of the timeout that was granted.",
+               "ZooKeeper programmer's guide, sessions"})};
 }
 
 }  // namespace dsys::zklock

@@ -13,6 +13,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -33,6 +34,9 @@ std::vector<Property> witnesses();
 
 // The lock that protects the resource.
 constexpr std::string_view protecting_lock = "job";
+
+// From Released or GaveUp until the znode has gone.
+constexpr Duration removal_within = 1s;
 
 inline bool is_client(NodeId node) {
   return node_letter(node) == 'n';
@@ -108,6 +112,7 @@ struct Ledger {
     if (event.kind != EventKind::emit) return;
     if (const auto* const opened = output_of<SessionOpened>(event)) {
       // A new leader tells of the old ones again.
+      if (ended.contains(opened->session)) return;
       if (!sessions.contains(opened->session)) dead.erase(opened->client);
       sessions[opened->session] = opened->client;
     } else if (const auto* const end = output_of<SessionEnded>(event)) {
@@ -269,6 +274,9 @@ struct Peace {
     if (calm.since() == 0ms) return 0ms;
     return calm.since() + std::max(settling, longest_timeout * 2 / 3 + next_server);
   }
+
+  // How long after the last disturbance a limit is over.
+  Duration with_settling(Duration limit) const { return settled_at() - calm.since() + limit; }
 };
 
 // What each client is to do. Nothing is known of it in a search.
@@ -360,6 +368,65 @@ struct Hearings {
                             message_of<MultiResponse>(event) != nullptr ||
                             message_of<CreateResponse>(event) != nullptr;
     hearing.has_looked = hearing.is_connected && (hearing.has_looked || is_reading);
+  }
+};
+
+// What `pick` takes from the event's message, if that is one of these.
+template <typename... Messages>
+auto picked_from(const Event& event, auto pick) {
+  std::optional<std::common_type_t<decltype(pick(std::declval<Messages>()))...>> picked;
+  const auto look_at = [&](const auto* message) {
+    if (message != nullptr) picked = pick(*message);
+  };
+  (look_at(message_of<Messages>(event)), ...);
+  return picked;
+}
+
+// From an answer over a connection that stands, or from one of the other messages.
+template <typename... Others>
+auto picked_from_answer(const Event& event, auto pick) {
+  return picked_from<PingResponse, CreateResponse, DeleteResponse, SetDataResponse, MultiResponse,
+                     SyncResponse, ExistsResponse, GetDataResponse, GetChildrenResponse, Others...>(
+      event, pick);
+}
+
+// A server that lags behind answers pings, and holds up all else: a client may wait there, and the
+// others behind it. That is no excuse for one that got in by hiding what it had seen.
+struct Lag {
+  const Hearings& hearings;
+  std::set<NodeId> behind;  // have asked the leader for what they lack
+  std::map<NodeId, Zxid> seen;
+  std::set<NodeId> hiding;  // on their present connection
+  Time excused_until{};
+
+  void observe(const Event& event) {
+    constexpr Duration next_server = 2400ms;
+    follow(event);
+    if (behind.empty()) return;
+    for (const auto& [client, hearing] : hearings.of) {
+      const bool is_held_up = hearing.is_connected && behind.contains(hearing.server);
+      if (is_held_up && !hiding.contains(client)) excused_until = event.time + next_server;
+    }
+  }
+
+  void follow(const Event& event) {
+    if (is_crash(event)) seen.erase(event.node);
+    if (is_server(event.node)) {
+      if (check::sent<JoinRequest>(event) != nullptr) behind.insert(event.node);
+      const bool has_history =
+          check::delivered<NewLeader>(event) != nullptr || check::sent<NewLeader>(event) != nullptr;
+      if (has_history || is_crash(event)) behind.erase(event.node);
+    } else if (const auto* const request = check::sent<ConnectRequest>(event)) {
+      hiding.erase(event.node);
+      if (request->last_zxid < seen[event.node]) hiding.insert(event.node);
+    } else if (event.kind == EventKind::deliver && is_from_own_server(event)) {
+      const auto zxid = picked_from_answer(event, [](const auto& answer) { return answer.zxid; });
+      seen[event.node] = std::max(seen[event.node], zxid.value_or(0));
+    }
+  }
+
+  bool is_from_own_server(const Event& event) const {
+    return value_at(hearings.of, event.node).server == event.peer;
   }
 };
 

@@ -1,6 +1,6 @@
 // Liveness, ZK-L1 to ZK-L6. Time limits run only while the ensemble has a majority and nobody is
 // disturbed. ZK-L5 and ZK-L6 are judged wherever a program is run: who is never told, or leaves
-// something behind, does so by any fault. sessions.cpp has ZK-L7, conduct.cpp ZK-L8.
+// something behind, does so by any fault. sessions.cpp has ZK-L7, conduct.cpp the rest.
 #include "problems/zklock/properties/judges.hpp"
 
 #include <fmt/format.h>
@@ -29,6 +29,7 @@ constexpr unsigned hand_over_requests_max = 6;
 struct TheLockIsOwnedAgain {
   const Ledger& ledger;
   const Peace& peace;
+  const Lag& lag;
   const Wanting& wanting;
   Calm calm;  // not the clerk's, for which one message lost to an absent resource ends all calm
   bool has_lost_server = false;
@@ -51,15 +52,20 @@ struct TheLockIsOwnedAgain {
 
   Reason finish(const check::Ending& ending) { return judge(ending.time); }
 
+  Duration waits_for() const { return wanting.since.empty() ? Duration{} : patience(); }
+
+  Duration patience() const {
+    return peace.longest_timeout + 2 * tick + detection_slack +
+           (has_lost_server ? peace.longest_timeout + change_of_leader : 0s);
+  }
+
   Reason judge(Time now) {
     nothing_before = Time::max();
     if (!Peace{calm, peace.clocks}.is_calm()) return std::nullopt;
-    const Duration least = peace.longest_timeout + 2 * tick + detection_slack +
-                           (has_lost_server ? peace.longest_timeout + change_of_leader : 0s);
     for (const auto& [claimant, since] : wanting.since) {
       const auto moved = moved_at.find(claimant.lock);
       const Time moved_then = moved == moved_at.end() ? Time{} : moved->second;
-      const Time end = std::max({since, calm.since(), moved_then}) + least;
+      const Time end = std::max({since, calm.since(), moved_then, lag.excused_until}) + patience();
       nothing_before = std::min(nothing_before, end);
       if (now <= end) continue;
       const auto owner = ledger.owner(claimant.lock);
@@ -88,6 +94,7 @@ struct Turn {
 struct ReleaseIsPrompt {
   const Ledger& ledger;
   const Peace& peace;
+  const Lag& lag;
   const Wanting& wanting;
   std::map<std::string, Turn> turns;  // of each lock
   bool is_free = false;               // this event asks for a lock that nobody has or wants
@@ -122,9 +129,14 @@ struct ReleaseIsPrompt {
 
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
 
+  Duration waits_for() const {
+    return turns.empty() ? Duration{} : peace.with_settling(hand_over_within);
+  }
+
   Reason judge(Time now) const {
     for (const auto& [lock, turn] : turns) {
-      if (now - std::max(turn.since, peace.settled_at()) <= hand_over_within) continue;
+      const Time begin = std::max({turn.since, peace.settled_at(), lag.excused_until});
+      if (now - begin <= hand_over_within) continue;
       if (!peace.is_calm()) return std::nullopt;
       if (turn.released_by == NodeId{}) {
         return fmt::format("{} wanted the lock {} at {}ms, when it was free, and waits for it",
@@ -215,6 +227,7 @@ struct NoHerd {
 struct NoLostWakeUp {
   const Ledger& ledger;
   const Peace& peace;
+  const Lag& lag;
   const Wanting& wanting;
   std::map<Zxid, Time> first_since;  // znodes with nothing before them in their queue
 
@@ -238,15 +251,28 @@ struct NoLostWakeUp {
 
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
 
+  Duration waits_for() const {
+    const auto waits = [&](const auto& one) {
+      return waiting_since(ledger.znode(one.first)).has_value();
+    };
+    const bool is_owed = std::any_of(first_since.begin(), first_since.end(), waits);
+    return is_owed ? peace.with_settling(wake_up_within) : Duration{};
+  }
+
+  std::optional<Time> waiting_since(const QueueZnode& znode) const {
+    const auto wanted = wanting.since.find({znode.client, name_of_path(znode.directory)});
+    if (wanted == wanting.since.end() || znode.is_orphan) return std::nullopt;
+    return wanted->second;
+  }
+
   Reason judge(Time now) const {
     for (const auto& [czxid, since] : first_since) {
-      if (now - std::max(since, peace.settled_at()) <= wake_up_within) continue;
+      const Time begin = std::max({since, peace.settled_at(), lag.excused_until});
+      if (now - begin <= wake_up_within) continue;
       if (!peace.is_calm()) return std::nullopt;
       const QueueZnode& znode = ledger.znode(czxid);
-      const auto wanted = wanting.since.find({znode.client, name_of_path(znode.directory)});
-      const bool waits = wanted != wanting.since.end() && !znode.is_orphan;
-      if (!waits) continue;
-      if (now - wanted->second <= wake_up_within) continue;
+      const auto wanted = waiting_since(znode);
+      if (!wanted || now - *wanted <= wake_up_within) continue;
       return fmt::format("{} waits, though its znode is the first of the queue since {}ms",
                          znode.client, since / 1ms);
     }
@@ -259,6 +285,7 @@ struct NoLostWakeUp {
 struct NothingIsLeftBehind {
   const Ledger& ledger;
   const Peace& peace;
+  const Lag& lag;
   const Tasks& tasks;
   const Wanting& wanting;
   std::set<Claimant> gave_up;
@@ -312,10 +339,14 @@ struct NothingIsLeftBehind {
 
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }
 
+  Duration waits_for() const {
+    return due.empty() ? Duration{} : peace.with_settling(removal_within);
+  }
+
   Reason judge(Time now) const {
-    constexpr Duration removal_within = 1s;
     for (const auto& [czxid, since] : due) {
-      if (now - std::max(since, peace.settled_at()) <= removal_within) continue;
+      const Time begin = std::max({since, peace.settled_at(), lag.excused_until});
+      if (now - begin <= removal_within) continue;
       if (!peace.is_calm()) return std::nullopt;
       return fmt::format("{} gave up at {}ms, and its znode is still in the queue",
                          ledger.znode(czxid).client, since / 1ms);

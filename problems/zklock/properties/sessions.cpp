@@ -3,8 +3,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace dsys::zklock {
@@ -58,9 +61,52 @@ struct SuspectsDoNothing {
 
 // --- ZK-L7 ---
 
+// When each client sent the latest request that was answered: it counts its session's time from
+// there.
+struct Contacts {
+  struct Contact {
+    std::map<Call, Time> under_way;
+    Time latest = Time::max();  // none
+    Time answered_at{};
+    Time before = Time::max();  // answered at an earlier moment: who was paused hears all at once
+  };
+
+  std::map<NodeId, Contact> of;
+
+  void observe(const Event& event) {
+    if (is_crash(event)) of.erase(event.node);
+    if (!is_client(event.node) || !is_server(event.peer)) return;
+    const auto call_of = [](const auto& message) { return message.call; };
+    Contact& contact = of[event.node];
+    if (event.kind == EventKind::send) {
+      if (message_of<ConnectRequest>(event) != nullptr) contact.under_way.clear();
+      const auto call =
+          picked_from<ConnectRequest, PingRequest, CreateRequest, DeleteRequest, SetDataRequest,
+                      MultiRequest, SyncRequest, ExistsRequest, GetDataRequest, GetChildrenRequest>(
+              event, call_of);
+      if (call) contact.under_way.try_emplace(*call, event.time);
+    } else if (event.kind == EventKind::deliver) {
+      const auto call = picked_from_answer<ConnectResponse>(event, call_of);
+      const auto sent = call ? contact.under_way.find(*call) : contact.under_way.end();
+      if (sent == contact.under_way.end()) return;
+      if (std::exchange(contact.answered_at, event.time) != event.time) {
+        contact.before = contact.latest;
+      }
+      contact.latest = sent->second;
+      contact.under_way.erase(sent);
+    }
+  }
+
+  Time known_before(const Event& event) const {
+    const Contact& contact = value_at(of, event.node);
+    return contact.answered_at == event.time ? contact.before : contact.latest;
+  }
+};
+
 struct OwnersKeepIt {
   const Ledger& ledger;
   const Hearings& hearings;
+  const Contacts& contacts;
   const Clocks& clocks;
 
   Reason observe(const Event& event) {
@@ -74,7 +120,8 @@ struct OwnersKeepIt {
     // Whoever was paused for so long notices at its resumption, whatever has come by then.
     const Hearing& hearing = found->second;
     const bool hears_now = hearing.heard_at == event.time;
-    const Duration silence = event.time - (hears_now ? hearing.heard_before : hearing.heard_at);
+    const Time heard_at = hears_now ? hearing.heard_before : hearing.heard_at;
+    const Duration silence = event.time - std::min(heard_at, contacts.known_before(event));
     if (silence >= found->second.timeout * 3 / 4) return std::nullopt;
     return fmt::format("{} takes the lock for lost after {}ms of silence: its session of {} lives",
                        event.node, silence / 1ms, to_string(found->second.timeout));
