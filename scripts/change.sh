@@ -34,7 +34,7 @@ touches() { [ -n "${full:-}" ] || [ -n "$(changes "$@")" ]; }
 touched_problems() {
   local problem
   for problem in $(problems); do
-    echo "$(changes "problems/$problem" "tests/$problem" ':!*/'{engine/*,monitoring/*,handlers.txt} | wc -l) $problem"
+    echo "$(changes "problems/$problem" "tests/$problem" ':!*/'{engine/*,monitoring/*,trial/*,handlers.txt} | wc -l) $problem"
   done | sort -rn | awk '$1 > 0 { print $2 }'
 }
 # A problem in full takes up to ten minutes of two cores. So a change in more than three counts as one in what all
