@@ -53,7 +53,7 @@ struct Held {
   Duration life{};  // the shortest that it may have
   Time served{};
 
-  auto operator<=>(const Held&) const = default;
+  auto operator<=>(const Held&) const = default;  // NOLINT(modernize-use-nullptr)
   bool may_be_over(Time now, int slack) const {
     return now - filled >= life / slack && served != now;
   }
@@ -65,7 +65,7 @@ struct Shadow {
   std::vector<Held> rows{};   // the least recently used first
   std::uint32_t counted = 0;  // uses since they were halved
 
-  auto operator<=>(const Shadow&) const = default;
+  auto operator<=>(const Shadow&) const = default;  // NOLINT(modernize-use-nullptr)
 
   Place find(std::uint64_t key) {
     return std::find_if(rows.begin(), rows.end(), [&](const Held& one) { return one.key == key; });
