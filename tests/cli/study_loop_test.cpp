@@ -74,7 +74,8 @@ TEST_CASE("start writes a kit that runs as it is, and never overwrites") {
 
 TEST_CASE("start takes a new repository for empty, and leaves its README alone") {
   const Ran ran = run_shell(
-      "mkdir .git && echo ours >README.md && touch LICENSE .gitignore && dsys raft start . && "
+      "mkdir -p r/.git && cd r && echo ours >README.md && touch LICENSE .gitignore && dsys raft "
+      "start . && "
       "cat README.md KIT.md");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "Read KIT.md there first"));
@@ -97,7 +98,7 @@ TEST_CASE("why a program cannot be started is told, and no story") {
 TEST_CASE("each life has another hash seed than those before it, and the same in the same run") {
   const std::string run =
       "dsys raft demo election --nodes 3 --length 50ms --script '10ms crash n1' "
-      "--script '20ms restart n1' --exec 'sh node' >out; ";
+      "--script '20ms restart n1' --exec 'sh node' >/dev/null; ";
   const Ran ran = run_shell(
       R"(echo 'echo $PYTHONHASHSEED >>seeds; while read x; do echo {\"effects\":[]}; done' >node; )"
       "export PYTHONHASHSEED=0; " +
@@ -181,7 +182,10 @@ TEST_CASE("help explains faults with the events of the problem, and each verb") 
 TEST_CASE("progress knows demos, broken flaws, and points of the first stages out of all") {
   const Ran ran = run_shell(
       "dsys raft demo >/dev/null; dsys raft break self-compare >/dev/null; "
-      "dsys hashring grade --impl reference --stage 1 >/dev/null; dsys progress");
+      "echo '" +
+      program +
+      " hashring node' >mine; dsys hashring grade --exec 'sh mine' --stage 1 >/dev/null; dsys "
+      "progress");
   CHECK(has(ran.out, "1 demo, broke 1 of "));
   CHECK(has(ran.out, "grade 20 of 100, stage 1"));
   CHECK(has(ran.out, "next: dsys raft read"));

@@ -132,8 +132,8 @@ TEST_CASE("a grade can be written for JUnit and for Gradescope") {
 TEST_CASE("grades are kept in the progress, the best ones") {
   const Ran ran =
       run_shell("echo '" + program +
-                " hashring node \"$@\"' >mine; dsys hashring grade --exec 'sh mine' >out; "
-                "dsys hashring grade --exec 'sh mine --flaw hot-key' >out; "
+                " hashring node \"$@\"' >mine; dsys hashring grade --exec 'sh mine' >/dev/null; "
+                "dsys hashring grade --exec 'sh mine --flaw hot-key' >/dev/null; "
                 "dsys progress --json; dsys | grep -A1 hashring");
   const Json json = Json::parse(ran.out.substr(0, ran.out.find('\n')));
   CHECK(json["problems"][2]["name"] == "hashring");
