@@ -222,12 +222,16 @@ class Examiner {
     return loss;
   }
   // What was run counts more than what was not, and a run that the scenario gives more than a
-  // drill's or a search's, one fault more than two; of two alike the shorter one.
+  // drill's or a search's, one fault more than two; then what the check names first, which is
+  // what it is about; of two alike the shorter one.
   void consider(Loss loss) {
-    const auto rank = [](const Loss& one) {
+    const auto rank = [&](const Loss& one) {
+      const auto& named = check_->properties;
+      const bool is_aside =
+          one.kind == Loss::Kind::broken && (named.empty() || one.verdict.text.id != named.front());
       return std::tuple(one.kind == Loss::Kind::not_run, one.run == RunKind::search,
                         one.misfortune.has_value(), one.misfortune && one.misfortune->is_pair,
-                        length_of(one));
+                        is_aside, length_of(one));
     };
     if (!worst_ || rank(loss) < rank(*worst_)) worst_ = std::move(loss);
   }

@@ -13,8 +13,8 @@ namespace {
 
 // The fifth line is the first of these.
 Ran talked(const std::string& lines) {
-  return run_shell("printf 'scenario talk\\nrun 100ms delay=1ms\\nuser wishes=[]\\npeer a1\\n" +
-                   lines + "' >talk.txt && dsys cache demo talk.txt --trace messages");
+  return run_shell("printf 'scenario talk\nrun 100ms delay=1ms\nuser wishes=[]\npeer a1\n" + lines +
+                   "' >talk.txt && dsys cache demo talk.txt --trace messages");
 }
 
 void check_line_of_talk_refused(const std::string& line, std::string_view complaint) {
