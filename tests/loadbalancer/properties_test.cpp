@@ -266,9 +266,9 @@ TEST_CASE("LB-L3 wants an answer to each list") {
 
 TEST_CASE("LB-L2 and LB-L3 are not judged by a run that ends while something is owed") {
   const auto outcome = [](std::string_view id, std::string_view flaw, std::string_view scenario,
-                          Duration length) {
+                          Duration lasting) {
     check::RunOptions options;
-    options.length = length;
+    options.length = lasting;
     const auto result = problem().run(
         scenario_named(problem(), scenario), find_flaw(problem(), flaw)->implementation,
         problem::properties_named(problem().properties, {id}), options);
