@@ -244,8 +244,16 @@ TEST_CASE("ZK-S5 sees requests after silence, after a closing, and after the end
 
   LockCourt closed("ZK-S5");
   connect(closed);
-  closed.gets(n1, s1, ConnectionClosed{2});
-  CHECK(closed.sends(n1, r1, ReadRequest{3, 1}));
+  closed.gets(n1, s1, ConnectionClosed{3});
+  CHECK(closed.sends(n1, r1, ReadRequest{4, 1}));
+
+  LockCourt unasked("ZK-S5");
+  connect(unasked);
+  unasked.gets(n1, s1, ExistsResponse{.call = 7});
+  unasked.gets(n1, s1, ConnectionClosed{7});
+  CHECK_FALSE(unasked.sends(n1, r1, ReadRequest{8, 1}));
+  unasked.gets(n1, s1, ConnectionClosed{9});
+  CHECK(unasked.sends(n1, r1, ReadRequest{10, 1}));
 
   LockCourt ended("ZK-S5");
   connect(ended);

@@ -178,7 +178,7 @@ struct EachReportHasItsPlace {
       return fmt::format("{} reports Acquired for the lock {}, and had not asked for it", client,
                          acquired.lock);
     }
-    if (acquired.kind == task->kind) return std::nullopt;
+    if (acquired.kind == task->kind || acquired.kind == LockKind::plain) return std::nullopt;
     return fmt::format("{} reports Acquired for the lock {} as {}, and not as {}", client,
                        acquired.lock, enumerator_name(acquired.kind), enumerator_name(task->kind));
   }

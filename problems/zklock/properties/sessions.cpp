@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,8 +20,30 @@ struct SuspectsDoNothing {
   const Ledger& ledger;
   const Hearings& hearings;
   const Clocks& clocks;
+  std::map<NodeId, Call> answered{};  // the highest, over the present connection
+  std::set<NodeId> told_unasked{};    // that it is closed: they may wait for an answer that says so
+
+  void note_answers(const Event& event) {
+    const bool connects =
+        event.kind == EventKind::send && message_of<ConnectRequest>(event) != nullptr;
+    if (connects || is_crash(event)) {
+      answered.erase(event.node);
+      told_unasked.erase(event.node);
+    }
+    if (event.kind != EventKind::deliver || !is_client(event.node)) return;
+    const auto call = picked_from_answer(event, [](const auto& answer) { return answer.call; });
+    if (call) answered[event.node] = std::max(answered[event.node], *call);
+    const auto* const closed = message_of<ConnectionClosed>(event);
+    if (closed == nullptr) return;
+    if (closed->call == value_at(answered, event.node)) {
+      told_unasked.insert(event.node);
+    } else {
+      told_unasked.erase(event.node);
+    }
+  }
 
   Reason observe(const Event& event) {
+    note_answers(event);
     const bool acts = event.kind == EventKind::send && is_resource_request(event);
     if (!acts) return std::nullopt;
     const auto owned = ledger.latest.find({event.node, std::string(protecting_lock)});
@@ -39,11 +62,12 @@ struct SuspectsDoNothing {
     const auto found = hearings.of.find(event.node);
     if (found == hearings.of.end()) return std::nullopt;
     const Hearing& hearing = found->second;
-    if (!hearing.is_connected) {
+    const bool may_not_know = told_unasked.contains(event.node);
+    if (!hearing.is_connected && !may_not_know) {
       return fmt::format("{} asks {} for something while it is disconnected", event.node,
                          event.peer);
     }
-    if (!hearing.has_looked) {
+    if (!hearing.has_looked && !may_not_know) {
       return fmt::format(
           "{}, connected again, asks {} for something before it has looked for its "
           "znode",
