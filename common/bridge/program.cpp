@@ -1,11 +1,11 @@
 #include "common/bridge/program.hpp"
 
-#include "common/bridge/core.hpp"
-#include "common/bridge/family.hpp"
-#include "common/bridge/keeper.hpp"
-#include "common/bridge/launcher.hpp"
+#include "common/os/cpu_affinity.hpp"
+#include "common/os/process_tree.hpp"
+#include "common/os/supervisor.hpp"
+#include "common/os/launcher.hpp"
 #include "common/core/error.hpp"
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include <fmt/format.h>
 

@@ -6,10 +6,10 @@
 #include "common/cli/report.hpp"
 #include "common/cli/saved_way.hpp"
 #include "common/cli/scenario_file.hpp"
-#include "common/cli/shell_words.hpp"
+#include "common/os/shell_quoting.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"
-#include "common/core/share_out.hpp"
+#include "common/os/parallel_for.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

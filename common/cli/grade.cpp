@@ -4,9 +4,9 @@
 #include "common/cli/kit.hpp"
 #include "common/cli/progress.hpp"
 #include "common/cli/report.hpp"
-#include "common/cli/shell_words.hpp"
+#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
-#include "common/core/share_out.hpp"
+#include "common/os/parallel_for.hpp"
 #include "common/core/suggestion.hpp"
 
 #include <fmt/format.h>

@@ -1,12 +1,12 @@
 #include "common/cli/grade_class.hpp"
 
-#include "common/bridge/family.hpp"
-#include "common/cli/child.hpp"
+#include "common/os/process_tree.hpp"
+#include "common/os/worker_process.hpp"
 #include "common/cli/kit.hpp"
 #include "common/cli/report.hpp"
-#include "common/cli/scratch.hpp"
+#include "common/os/temporary_folder.hpp"
 #include "common/core/error.hpp"
-#include "common/core/search_path.hpp"
+#include "common/os/search_path.hpp"
 #include "common/core/text.hpp"
 
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 
 #include "common/cli/class_folder.hpp"
 #include "common/cli/grade.hpp"
-#include "common/cli/sandbox.hpp"
+#include "common/os/sandbox.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,10 +1,10 @@
 #include "common/cli/grade_watch.hpp"
 
-#include "common/cli/child.hpp"
+#include "common/os/worker_process.hpp"
 #include "common/cli/kit.hpp"
 #include "common/cli/report.hpp"
 #include "common/core/error.hpp"
-#include "common/study/text_file.hpp"
+#include "common/os/text_file.hpp"
 
 #include <fmt/format.h>
 

@@ -2,14 +2,14 @@
 
 #include "common/cli/json.hpp"
 #include "common/cli/progress.hpp"
-#include "common/cli/scratch.hpp"
+#include "common/os/temporary_folder.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"
 #include "common/interview/feedback.hpp"
 #include "common/interview/interviewer.hpp"
 #include "common/interview/sheet.hpp"
 #include "common/screen/paging.hpp"
-#include "common/study/text_file.hpp"
+#include "common/os/text_file.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

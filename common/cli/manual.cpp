@@ -1,7 +1,7 @@
 #include "common/cli/manual.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/whole_file.hpp"
+#include "common/os/atomic_file.hpp"
 
 #include <fmt/format.h>
 

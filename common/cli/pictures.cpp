@@ -2,7 +2,7 @@
 
 #include "common/cli/grade.hpp"
 #include "common/cli/report.hpp"
-#include "common/cli/shell_words.hpp"
+#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/text.hpp"

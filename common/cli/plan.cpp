@@ -9,7 +9,7 @@
 #include "common/core/error.hpp"
 #include "common/interview/cards.hpp"
 #include "common/interview/voice.hpp"
-#include "common/study/text_file.hpp"
+#include "common/os/text_file.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -9,7 +9,7 @@
 #include "common/page/forms.hpp"
 #include "common/page/server.hpp"
 #include "common/screen/colours.hpp"
-#include "common/screen/signals.hpp"
+#include "common/os/signals.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

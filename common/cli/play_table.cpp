@@ -2,7 +2,7 @@
 
 #include "common/cli/exploration.hpp"
 #include "common/cli/report.hpp"
-#include "common/cli/shell_words.hpp"
+#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/statements.hpp"
 #include "common/core/suggestion.hpp"

@@ -1,12 +1,12 @@
 #include "common/cli/scenario_file.hpp"
 
-#include "common/cli/shell_words.hpp"
+#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/scenario_text.hpp"
 #include "common/story/watch.hpp"
 #include "common/study/grading.hpp"
-#include "common/study/text_file.hpp"
+#include "common/os/text_file.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -10,7 +10,7 @@
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 #include "common/screen/pager.hpp"
-#include "common/study/text_file.hpp"
+#include "common/os/text_file.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,7 +1,7 @@
 #include "common/history/records.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/input_file.hpp"
+#include "common/os/input_file.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>

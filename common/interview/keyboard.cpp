@@ -2,7 +2,7 @@
 #include "common/core/statements.hpp"
 #include "common/core/text.hpp"
 #include "common/interview/candidate.hpp"
-#include "common/screen/signals.hpp"
+#include "common/os/signals.hpp"
 #include "common/study/quiz.hpp"
 
 #include <poll.h>

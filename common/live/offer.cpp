@@ -1,6 +1,6 @@
 #include "common/live/offer.hpp"
 
-#include "common/cli/shell_words.hpp"
+#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/text.hpp"

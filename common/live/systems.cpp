@@ -1,10 +1,10 @@
 #include "common/live/systems.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/search_path.hpp"
+#include "common/os/search_path.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/net/process.hpp"
+#include "common/os/server_process.hpp"
 
 #include <fmt/format.h>
 

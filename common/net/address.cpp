@@ -2,7 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include <fmt/format.h>
 

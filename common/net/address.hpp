@@ -1,7 +1,7 @@
 // Where a server is. Ours are on the loopback interface; any other address comes from the user.
 #pragma once
 
-#include "common/net/descriptor.hpp"
+#include "common/os/descriptor.hpp"
 
 #include <cstdint>
 #include <string>

@@ -1,7 +1,7 @@
 #include "common/net/http.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 #include "common/core/text.hpp"
 
 #include <fmt/format.h>

@@ -4,7 +4,7 @@
 
 #include "common/core/node_id.hpp"
 #include "common/net/failure.hpp"
-#include "common/net/process.hpp"
+#include "common/os/server_process.hpp"
 #include "common/net/stream.hpp"
 
 #include <cstdint>

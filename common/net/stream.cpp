@@ -1,6 +1,6 @@
 #include "common/net/stream.hpp"
 
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include <algorithm>
 #include <array>

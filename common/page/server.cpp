@@ -1,9 +1,9 @@
 #include "common/page/server.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 #include "common/core/text.hpp"
-#include "common/screen/signals.hpp"
+#include "common/os/signals.hpp"
 
 #include <fmt/format.h>
 

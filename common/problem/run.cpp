@@ -1,5 +1,5 @@
 // Who plays in a run of a problem, what is judged, and what is recorded.
-#include "common/bridge/core.hpp"
+#include "common/os/cpu_affinity.hpp"
 #include "common/bridge/process_node.hpp"
 #include "common/bridge/serve.hpp"
 #include "common/core/assert.hpp"

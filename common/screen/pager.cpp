@@ -1,7 +1,7 @@
 #include "common/screen/pager.hpp"
 
-#include "common/core/os.hpp"
-#include "common/screen/signals.hpp"
+#include "common/os/os.hpp"
+#include "common/os/signals.hpp"
 
 #include <sys/wait.h>
 #include <unistd.h>

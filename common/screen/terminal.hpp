@@ -2,7 +2,7 @@
 // looks. What cannot be written is an error; a reader that has gone away is not.
 #pragma once
 
-#include "common/core/whole_file.hpp"
+#include "common/os/atomic_file.hpp"
 
 #include <cstdint>
 #include <optional>

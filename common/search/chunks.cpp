@@ -1,6 +1,6 @@
 #include "common/search/chunks.hpp"
 
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include <new>
 

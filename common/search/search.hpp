@@ -11,7 +11,7 @@
 // the round, where one thread alone adds the entry.
 #pragma once
 
-#include "common/core/share_out.hpp"
+#include "common/os/parallel_for.hpp"
 #include "common/search/outcome.hpp"
 #include "common/search/state_list.hpp"
 #include "common/search/state_record.hpp"

@@ -2,7 +2,7 @@
 //   check_quiz QUIZ.json README.md
 #include "common/core/error.hpp"
 #include "common/study/quiz.hpp"
-#include "common/study/text_file.hpp"
+#include "common/os/text_file.hpp"
 
 #include <cstdio>
 #include <exception>

@@ -1,7 +1,7 @@
 #include "common/study/progress.hpp"
 
-#include "common/core/whole_file.hpp"
-#include "common/study/text_file.hpp"
+#include "common/os/atomic_file.hpp"
+#include "common/os/text_file.hpp"
 #include "common/trace/strict_json.hpp"
 
 #include <fmt/format.h>

@@ -4,7 +4,7 @@
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/verdict/history.hpp"
-#include "common/verdict/memory_limit.hpp"
+#include "common/os/memory_limit.hpp"
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>

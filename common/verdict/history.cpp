@@ -2,7 +2,7 @@
 
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"
-#include "common/verdict/memory_limit.hpp"
+#include "common/os/memory_limit.hpp"
 #include "common/verdict/pairing.hpp"
 #include "common/verdict/ticker.hpp"
 

@@ -6,7 +6,7 @@
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/history/settled.hpp"
-#include "common/verdict/memory_limit.hpp"
+#include "common/os/memory_limit.hpp"
 #include "common/verdict/words.hpp"
 
 #include <fmt/format.h>

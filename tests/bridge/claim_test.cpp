@@ -1,4 +1,4 @@
-#include "common/bridge/claim.hpp"
+#include "common/os/machine_lock.hpp"
 
 #include <doctest/doctest.h>
 

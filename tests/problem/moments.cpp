@@ -3,7 +3,7 @@
 #include "common/core/statements.hpp"
 #include "common/sim/script.hpp"
 #include "common/study/grading.hpp"
-#include "common/study/text_file.hpp"
+#include "common/os/text_file.hpp"
 #include "common/trace/value_text.hpp"
 #include "tests/paths.hpp"
 #include "tests/problem/graded.hpp"

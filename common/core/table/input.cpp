@@ -1,7 +1,7 @@
 #include "common/core/table/input.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/input_file.hpp"
+#include "common/os/input_file.hpp"
 #include "common/core/text.hpp"
 
 #include <fmt/format.h>

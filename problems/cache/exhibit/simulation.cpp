@@ -1,7 +1,7 @@
 #include "problems/cache/exhibit/simulation.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/share_out.hpp"
+#include "common/os/parallel_for.hpp"
 #include "problems/cache/exhibit/optimum.hpp"
 
 #include <fmt/format.h>

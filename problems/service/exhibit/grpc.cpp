@@ -1,7 +1,7 @@
 #include "problems/service/exhibit/grpc.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "common/core/input_file.hpp"
+#include "common/os/input_file.hpp"
 
 #include "common/core/error.hpp"
 

@@ -1,4 +1,4 @@
-#include "common/core/whole_file.hpp"
+#include "common/os/atomic_file.hpp"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
-#include "common/bridge/claim.hpp"
+#include "common/os/machine_lock.hpp"
 
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include <optional>
 #include <utility>

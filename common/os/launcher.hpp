@@ -3,7 +3,7 @@
 // its children cannot be ours (os::can_fork_beside), they come from the big one all the same.
 #pragma once
 
-#include "common/bridge/keeper.hpp"
+#include "common/os/supervisor.hpp"
 
 #include <string>
 #include <vector>

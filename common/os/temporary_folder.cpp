@@ -1,4 +1,4 @@
-#include "common/cli/scratch.hpp"
+#include "common/os/temporary_folder.hpp"
 
 #include "common/core/error.hpp"
 

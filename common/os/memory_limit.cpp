@@ -1,6 +1,6 @@
-#include "common/verdict/memory_limit.hpp"
+#include "common/os/memory_limit.hpp"
 
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include <fmt/format.h>
 

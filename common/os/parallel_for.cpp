@@ -1,4 +1,4 @@
-#include "common/core/share_out.hpp"
+#include "common/os/parallel_for.hpp"
 
 #include <atomic>
 #include <exception>

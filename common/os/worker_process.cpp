@@ -1,8 +1,8 @@
-#include "common/cli/child.hpp"
+#include "common/os/worker_process.hpp"
 
 #include "common/cli/report.hpp"
 #include "common/core/error.hpp"
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include <array>
 #include <cerrno>

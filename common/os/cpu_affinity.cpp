@@ -1,7 +1,7 @@
-#include "common/bridge/core.hpp"
+#include "common/os/cpu_affinity.hpp"
 
-#include "common/bridge/claim.hpp"
-#include "common/core/os.hpp"
+#include "common/os/machine_lock.hpp"
+#include "common/os/os.hpp"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
-#include "common/study/text_file.hpp"
+#include "common/os/text_file.hpp"
 
-#include "common/core/input_file.hpp"
+#include "common/os/input_file.hpp"
 #include "common/core/text.hpp"
 
 #include <unistd.h>

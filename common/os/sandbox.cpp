@@ -1,7 +1,7 @@
-#include "common/cli/sandbox.hpp"
+#include "common/os/sandbox.hpp"
 
-#include "common/cli/child.hpp"
-#include "common/cli/scratch.hpp"
+#include "common/os/worker_process.hpp"
+#include "common/os/temporary_folder.hpp"
 #include "common/core/error.hpp"
 
 #include <fmt/format.h>

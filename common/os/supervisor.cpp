@@ -1,7 +1,7 @@
-#include "common/bridge/keeper.hpp"
+#include "common/os/supervisor.hpp"
 
-#include "common/bridge/core.hpp"
-#include "common/core/os.hpp"
+#include "common/os/cpu_affinity.hpp"
+#include "common/os/os.hpp"
 
 #include <cerrno>
 #include <csignal>

@@ -1,4 +1,4 @@
-#include "common/cli/shell_words.hpp"
+#include "common/os/shell_quoting.hpp"
 
 #include <string_view>
 

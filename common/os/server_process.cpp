@@ -1,8 +1,8 @@
-#include "common/net/process.hpp"
+#include "common/os/server_process.hpp"
 
 #include "common/core/datum.hpp"
 #include "common/core/error.hpp"
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 #include "common/core/text.hpp"
 #include "common/net/failure.hpp"
 

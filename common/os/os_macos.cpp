@@ -5,7 +5,7 @@
 // and its group; tell how much of RLIMIT_DATA is used.
 #ifdef __APPLE__
 
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
-#include "common/bridge/family.hpp"
+#include "common/os/process_tree.hpp"
 
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include <algorithm>
 #include <filesystem>

@@ -1,7 +1,7 @@
 // All that ties dsys to Linux.
 #ifdef __linux__
 
-#include "common/core/os.hpp"
+#include "common/os/os.hpp"
 
 #include "common/core/assert.hpp"
 

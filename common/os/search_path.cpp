@@ -1,4 +1,4 @@
-#include "common/core/search_path.hpp"
+#include "common/os/search_path.hpp"
 
 #include <cstdlib>
 #include <filesystem>

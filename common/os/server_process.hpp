@@ -2,7 +2,7 @@
 // end: the kernel kills the processes, and a sweeper that has waited for all removes the folder.
 #pragma once
 
-#include "common/net/descriptor.hpp"
+#include "common/os/descriptor.hpp"
 
 #include <cstdint>
 #include <optional>
