@@ -5,7 +5,7 @@
 
 #include "common/bridge/types.hpp"
 #include "common/core/any_value.hpp"
-#include "common/core/datum.hpp"
+#include "common/formats/json_view.hpp"
 
 #include <cstddef>
 #include <span>

@@ -1,6 +1,6 @@
 // A class's grades on the screen, and for spreadsheets and other tools.
 #include "common/cli/grade_class.hpp"
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 #include "common/cli/report.hpp"
 #include "common/core/text.hpp"
 

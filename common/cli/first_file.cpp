@@ -1,6 +1,6 @@
 #include "common/cli/first_file.hpp"
 
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 #include "common/cli/template.hpp"
 
 #include <cctype>

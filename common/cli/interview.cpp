@@ -1,6 +1,6 @@
 #include "common/cli/interview.hpp"
 
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 #include "common/cli/progress.hpp"
 #include "common/os/temporary_folder.hpp"
 #include "common/cli/verbs.hpp"

@@ -12,7 +12,7 @@
 //   true, false, null, empty list, list of, enumerator, structure, milliseconds     the values
 #pragma once
 
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 #include "common/core/type.hpp"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 #include "common/interview/plan.hpp"
 
 #include "common/cli/interview.hpp"
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 #include "common/cli/progress.hpp"
 #include "common/cli/report.hpp"
 #include "common/cli/verbs.hpp"

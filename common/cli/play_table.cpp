@@ -4,7 +4,7 @@
 #include "common/cli/report.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/page/holdings.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "common/bridge/reading.hpp"
 #include "common/cli/exploration.hpp"
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 #include "common/cli/pictures.hpp"
 #include "common/cli/report.hpp"
 #include "common/os/shell_quoting.hpp"
@@ -10,7 +10,7 @@
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 #include "common/os/text_file.hpp"
-#include "common/trace/strict_json.hpp"
+#include "common/formats/strict_json.hpp"
 
 #include <fmt/format.h>
 

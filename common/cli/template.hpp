@@ -11,7 +11,7 @@
 // A line with nothing on it but the mark of a section is no line of the result.
 #pragma once
 
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 
 #include <string>
 #include <string_view>

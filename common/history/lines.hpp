@@ -2,7 +2,7 @@
 // Maelstrom, Knossos and Elle write them.
 #pragma once
 
-#include "common/core/datum.hpp"
+#include "common/formats/json_view.hpp"
 #include "common/history/records.hpp"
 
 #include <cstdint>

@@ -3,7 +3,7 @@
 // place, in one sentence that says what would be right: everything here throws UsageError.
 #pragma once
 
-#include "common/core/datum.hpp"
+#include "common/formats/json_view.hpp"
 #include "common/history/origins.hpp"
 
 #include <cstddef>

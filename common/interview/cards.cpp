@@ -1,6 +1,6 @@
 #include "common/interview/cards.hpp"
 
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
 #include "common/study/quiz.hpp"
 #include "common/study/sections.hpp"

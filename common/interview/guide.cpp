@@ -1,7 +1,7 @@
 #include "common/interview/guide.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 

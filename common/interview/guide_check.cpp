@@ -1,6 +1,6 @@
 // What the build asks of an interview.txt beyond its form.
 #include "common/core/error.hpp"
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
 #include "common/interview/guide.hpp"
 #include "common/interview/puzzle.hpp"

@@ -1,5 +1,5 @@
 // A person at a terminal, and the real clock.
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
 #include "common/interview/candidate.hpp"
 #include "common/os/signals.hpp"

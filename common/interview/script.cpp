@@ -1,6 +1,6 @@
 // A candidate whose answers are written down, with the time that each took.
 #include "common/core/error.hpp"
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 #include "common/interview/candidate.hpp"

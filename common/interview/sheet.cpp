@@ -1,6 +1,6 @@
 #include "common/interview/sheet.hpp"
 
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/interview/puzzle.hpp"
 
 #include <fmt/format.h>

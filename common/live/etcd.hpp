@@ -4,7 +4,7 @@
 // way back, and leases have small numbers here. So no node can touch what others keep in that etcd.
 #pragma once
 
-#include "common/core/datum.hpp"
+#include "common/formats/json_view.hpp"
 #include "common/live/engine.hpp"
 #include "common/net/http.hpp"
 

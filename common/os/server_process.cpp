@@ -1,6 +1,6 @@
 #include "common/os/server_process.hpp"
 
-#include "common/core/datum.hpp"
+#include "common/formats/json_view.hpp"
 #include "common/core/error.hpp"
 #include "common/os/os.hpp"
 #include "common/core/text.hpp"

@@ -1,5 +1,5 @@
 // A still as text for other tools to draw: Mermaid and ShiViz.
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
 #include "common/page/forms.hpp"
 

@@ -1,6 +1,6 @@
 #include "common/page/holdings.hpp"
 
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/study/grading.hpp"
 #include "common/trace/notation.hpp"

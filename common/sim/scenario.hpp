@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/core/node.hpp"
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/sim/fault.hpp"
 #include "common/sim/network.hpp"
 #include "common/sim/world.hpp"

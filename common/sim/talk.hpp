@@ -2,7 +2,7 @@
 // in ten messages what a cluster meets once in a thousand runs. `dsys help talks` has the form.
 #pragma once
 
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/sim/scenario.hpp"
 
 #include <array>

@@ -1,7 +1,7 @@
 #include "common/story/answer.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/story/phrases.hpp"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
 #include "common/story/pattern.hpp"
 
-#include "common/core/datum.hpp"
+#include "common/formats/json_view.hpp"
 #include "common/core/error.hpp"
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 #include "common/sim/script.hpp"

@@ -2,7 +2,7 @@
 // They follow from the event alone, so they fit a flaw and a learner's program too.
 #pragma once
 
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/story/pattern.hpp"
 
 #include <optional>

@@ -2,7 +2,7 @@
 
 #include "common/os/atomic_file.hpp"
 #include "common/os/text_file.hpp"
-#include "common/trace/strict_json.hpp"
+#include "common/formats/strict_json.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

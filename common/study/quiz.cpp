@@ -3,7 +3,7 @@
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
 #include "common/study/sections.hpp"
-#include "common/trace/strict_json.hpp"
+#include "common/formats/strict_json.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -3,7 +3,7 @@
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 

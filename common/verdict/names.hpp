@@ -1,7 +1,7 @@
 // The keys and values of a history as small numbers.
 #pragma once
 
-#include "common/core/datum.hpp"
+#include "common/formats/json_view.hpp"
 #include "common/history/models.hpp"
 
 #include <boost/unordered/unordered_flat_map.hpp>

@@ -1,6 +1,6 @@
 #include "common/verdict/tally.hpp"
 
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 #include "common/cli/report.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"

@@ -1,5 +1,5 @@
 // Histories of transactions: the judge, and what it finds in words and as JSON.
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 #include "common/cli/report.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/history/isolation.hpp"

@@ -1,5 +1,5 @@
 // The verdict on a history of objects, for a reader and as JSON.
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 #include "common/cli/report.hpp"
 #include "common/history/missing_value.hpp"
 #include "common/verdict/objects.hpp"

@@ -1,6 +1,6 @@
 #include "common/verdict/words.hpp"
 
-#include "common/cli/json.hpp"
+#include "common/formats/json.hpp"
 #include "common/cli/report.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"

@@ -1,6 +1,6 @@
 #include "problems/hashring/parts.hpp"
 
-#include "common/core/table/reader.hpp"
+#include "common/formats/table/reader.hpp"
 #include "problems/hashring/exhibit/exhibit.hpp"
 #include "problems/hashring/exhibit/show.hpp"
 

@@ -1,5 +1,5 @@
 // Values in JSON and EDN.
-#include "common/core/datum.hpp"
+#include "common/formats/json_view.hpp"
 
 #include <doctest/doctest.h>
 

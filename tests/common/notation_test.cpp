@@ -1,7 +1,7 @@
 #include "common/trace/notation.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 #include "common/trace/value_text.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // Tables of keys and requests, as people save them.
-#include "common/core/table/reader.hpp"
+#include "common/formats/table/reader.hpp"
 
 #include "common/core/error.hpp"
 #include "tests/saved_file.hpp"

@@ -1,7 +1,7 @@
 // Values of histories, in EDN or in JSON as the build says, and lines of programs.
-#include "common/core/datum.hpp"
+#include "common/formats/json_view.hpp"
 #include "common/bridge/reading.hpp"
-#include "common/trace/strict_json.hpp"
+#include "common/formats/strict_json.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 #include <string>

@@ -2,7 +2,7 @@
 // them.
 #pragma once
 
-#include "common/core/table/reader.hpp"
+#include "common/formats/table/reader.hpp"
 #include "problems/cache/eviction.hpp"
 #include "problems/cache/exhibit/request.hpp"
 

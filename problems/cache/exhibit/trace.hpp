@@ -1,7 +1,7 @@
 // Traces of requests to a cache, in whatever form and in however many files, read piece by piece.
 #pragma once
 
-#include "common/core/table/reader.hpp"
+#include "common/formats/table/reader.hpp"
 #include "problems/cache/exhibit/made_trace.hpp"
 #include "problems/cache/exhibit/request.hpp"
 #include "problems/cache/exhibit/rows.hpp"

@@ -3,7 +3,7 @@
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/core/table/reader.hpp"
+#include "common/formats/table/reader.hpp"
 #include "common/screen/progress_bar.hpp"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
-#include "common/core/table/words.hpp"
+#include "common/formats/table/words.hpp"
 
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/core/table/fields.hpp"
+#include "common/formats/table/fields.hpp"
 #include "common/core/text.hpp"
 
 #include <fmt/format.h>

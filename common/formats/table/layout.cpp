@@ -1,7 +1,7 @@
-#include "common/core/table/layout.hpp"
+#include "common/formats/table/layout.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/table/sample.hpp"
+#include "common/formats/table/sample.hpp"
 #include "common/core/text.hpp"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-#include "common/core/statements.hpp"
+#include "common/formats/statements.hpp"
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"

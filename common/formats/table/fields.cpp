@@ -1,4 +1,4 @@
-#include "common/core/table/fields.hpp"
+#include "common/formats/table/fields.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -8,9 +8,9 @@
 //   tell(reader.account());
 #pragma once
 
-#include "common/core/table/fields.hpp"
-#include "common/core/table/input.hpp"
-#include "common/core/table/layout.hpp"
+#include "common/formats/table/fields.hpp"
+#include "common/formats/table/input.hpp"
+#include "common/formats/table/layout.hpp"
 
 #include <cstddef>
 #include <cstdint>

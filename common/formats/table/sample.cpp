@@ -1,8 +1,8 @@
-#include "common/core/table/sample.hpp"
+#include "common/formats/table/sample.hpp"
 
-#include "common/core/table/frame.hpp"
-#include "common/core/table/input.hpp"
-#include "common/core/table/words.hpp"
+#include "common/formats/table/frame.hpp"
+#include "common/formats/table/input.hpp"
+#include "common/formats/table/words.hpp"
 #include "common/core/text.hpp"
 
 #include <utility>

@@ -1,4 +1,4 @@
-#include "common/core/datum.hpp"
+#include "common/formats/json_view.hpp"
 #include "common/core/text.hpp"
 
 #include <algorithm>

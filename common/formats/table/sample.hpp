@@ -1,7 +1,7 @@
 // The first rows of a table, from which its layout is found.
 #pragma once
 
-#include "common/core/table/fields.hpp"
+#include "common/formats/table/fields.hpp"
 
 #include <algorithm>
 #include <cstddef>

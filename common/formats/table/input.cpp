@@ -1,4 +1,4 @@
-#include "common/core/table/input.hpp"
+#include "common/formats/table/input.hpp"
 
 #include "common/core/error.hpp"
 #include "common/os/input_file.hpp"

@@ -1,6 +1,6 @@
-#include "common/core/table/frame.hpp"
+#include "common/formats/table/frame.hpp"
 
-#include "common/core/table/fields.hpp"
+#include "common/formats/table/fields.hpp"
 
 #include <cstddef>
 

@@ -6,9 +6,9 @@
 //   5. a key a line, unless the lines look like columns: then nothing is guessed.
 #pragma once
 
-#include "common/core/table/fields.hpp"
-#include "common/core/table/input.hpp"
-#include "common/core/table/words.hpp"
+#include "common/formats/table/fields.hpp"
+#include "common/formats/table/input.hpp"
+#include "common/formats/table/words.hpp"
 
 #include <cstddef>
 #include <cstdint>

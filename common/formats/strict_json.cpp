@@ -1,4 +1,4 @@
-#include "common/trace/strict_json.hpp"
+#include "common/formats/strict_json.hpp"
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"

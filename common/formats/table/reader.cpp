@@ -1,7 +1,7 @@
-#include "common/core/table/reader.hpp"
+#include "common/formats/table/reader.hpp"
 
 #include "common/core/error.hpp"
-#include "common/core/table/frame.hpp"
+#include "common/formats/table/frame.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
