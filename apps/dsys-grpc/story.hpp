@@ -3,7 +3,7 @@
 #pragma once
 
 #include "apps/dsys-grpc/call.hpp"
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 
 namespace dsys::rpc {
 

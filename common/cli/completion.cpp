@@ -3,7 +3,7 @@
 #include "common/core/embedded.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/study/sections.hpp"
+#include "common/terminal/markdown_sections.hpp"
 
 #include <fmt/format.h>
 

@@ -8,7 +8,7 @@
 #include "common/interview/feedback.hpp"
 #include "common/interview/interviewer.hpp"
 #include "common/interview/sheet.hpp"
-#include "common/screen/paging.hpp"
+#include "common/terminal/paging.hpp"
 #include "common/os/text_file.hpp"
 
 #include <fmt/format.h>

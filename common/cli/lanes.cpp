@@ -2,8 +2,8 @@
 
 #include "common/cli/report.hpp"
 #include "common/core/text.hpp"
-#include "common/screen/colours.hpp"
-#include "common/screen/folding.hpp"
+#include "common/terminal/colors.hpp"
+#include "common/terminal/folding.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "common/problem/problem.hpp"
-#include "common/screen/progress_bar.hpp"
-#include "common/screen/terminal.hpp"
+#include "common/terminal/progress_bar.hpp"
+#include "common/terminal/terminal.hpp"
 
 namespace dsys::cli {
 

@@ -8,7 +8,7 @@
 #include "common/core/text.hpp"
 #include "common/page/forms.hpp"
 #include "common/page/server.hpp"
-#include "common/screen/colours.hpp"
+#include "common/terminal/colors.hpp"
 #include "common/os/signals.hpp"
 
 #include <fmt/format.h>

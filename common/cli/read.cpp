@@ -4,9 +4,9 @@
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
-#include "common/screen/pager.hpp"
-#include "common/study/markdown.hpp"
-#include "common/study/sections.hpp"
+#include "common/terminal/pager.hpp"
+#include "common/terminal/markdown.hpp"
+#include "common/terminal/markdown_sections.hpp"
 
 #include <fmt/format.h>
 

@@ -9,7 +9,7 @@
 #include "common/cli/saved_way.hpp"
 #include "common/cli/scenario_file.hpp"
 #include "common/core/error.hpp"
-#include "common/screen/paging.hpp"
+#include "common/terminal/paging.hpp"
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>

@@ -9,7 +9,7 @@
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/screen/pager.hpp"
+#include "common/terminal/pager.hpp"
 #include "common/os/text_file.hpp"
 
 #include <fmt/format.h>

@@ -8,7 +8,7 @@
 #include "common/core/suggestion.hpp"
 #include "common/interview/course.hpp"
 #include "common/interview/texts.hpp"
-#include "common/screen/paging.hpp"
+#include "common/terminal/paging.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

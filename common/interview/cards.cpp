@@ -3,7 +3,7 @@
 #include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
 #include "common/study/quiz.hpp"
-#include "common/study/sections.hpp"
+#include "common/terminal/markdown_sections.hpp"
 
 #include <fmt/format.h>
 

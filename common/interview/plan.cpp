@@ -3,7 +3,7 @@
 #include "common/interview/course.hpp"
 #include "common/interview/record.hpp"
 #include "common/study/quiz.hpp"
-#include "common/study/sections.hpp"
+#include "common/terminal/markdown_sections.hpp"
 
 #include <fmt/format.h>
 

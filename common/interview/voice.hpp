@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/interview/rules.hpp"
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <cstddef>
 #include <string>

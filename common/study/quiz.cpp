@@ -2,7 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
-#include "common/study/sections.hpp"
+#include "common/terminal/markdown_sections.hpp"
 #include "common/formats/strict_json.hpp"
 
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/history/lines.hpp"
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 #include "common/verdict/drawing.hpp"
 
 #include <cstdint>

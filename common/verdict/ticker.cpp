@@ -1,6 +1,6 @@
 #include "common/verdict/ticker.hpp"
 
-#include "common/screen/progress_bar.hpp"
+#include "common/terminal/progress_bar.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 #include "problems/cap/exhibit/sides.hpp"
 
 #include "common/core/error.hpp"
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // On a screen of a given size: where lines break, what is paged, lanes and colours.
 #include "apps/dsys/problems.hpp"
 #include "common/core/text.hpp"
-#include "common/screen/folding.hpp"
+#include "common/terminal/folding.hpp"
 #include "tests/cli/program.hpp"
 
 #include <doctest/doctest.h>

@@ -2,7 +2,7 @@
 #include "problems/service/exhibit/storm.hpp"
 
 #include "common/core/error.hpp"
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 #include "problems/service/exhibit/storm_systems.hpp"
 #include "tests/sanitized.hpp"
 

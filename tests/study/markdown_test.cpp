@@ -1,5 +1,5 @@
 // Markdown as it appears on a screen.
-#include "common/study/markdown.hpp"
+#include "common/terminal/markdown.hpp"
 #include "tests/paths.hpp"
 
 #include <doctest/doctest.h>

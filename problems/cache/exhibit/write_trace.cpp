@@ -2,7 +2,7 @@
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 #include "problems/cache/exhibit/made_trace.hpp"
 #include "problems/cache/exhibit/verbs.hpp"
 

@@ -4,7 +4,7 @@
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/formats/table/reader.hpp"
-#include "common/screen/progress_bar.hpp"
+#include "common/terminal/progress_bar.hpp"
 
 #include <fmt/format.h>
 

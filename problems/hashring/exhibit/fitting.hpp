@@ -1,7 +1,7 @@
 // Keys that are wider than their column, and tables that are longer than a screen.
 #pragma once
 
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <cstddef>
 #include <functional>

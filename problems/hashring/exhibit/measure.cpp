@@ -1,7 +1,7 @@
 #include "problems/hashring/exhibit/measure.hpp"
 
 #include "common/core/hash.hpp"
-#include "common/screen/progress_bar.hpp"
+#include "common/terminal/progress_bar.hpp"
 
 #include <fmt/format.h>
 

@@ -8,7 +8,7 @@
 // null for a single node.
 #pragma once
 
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 #include "problems/hashring/exhibit/measure.hpp"
 
 namespace dsys::hashring {

@@ -1,7 +1,7 @@
 // The exhibit on a screen, as a table for a spreadsheet, or as JSON.
 #pragma once
 
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 #include "problems/loadbalancer/exhibit/exhibit.hpp"
 
 namespace dsys::loadbalancer {

@@ -2,7 +2,7 @@
 // is read from the rows; what is computed from the options alone is marked as theory.
 #pragma once
 
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 #include "problems/service/exhibit/storm_systems.hpp"
 
 #include <vector>

@@ -4,7 +4,7 @@
 // transfers are in it, and no two of them leave the same one.
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 #include "common/trace/value_text.hpp"
 #include "problems/transactions/cast.hpp"
 #include "problems/transactions/exhibit/verbs.hpp"

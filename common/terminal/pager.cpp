@@ -1,4 +1,4 @@
-#include "common/screen/pager.hpp"
+#include "common/terminal/pager.hpp"
 
 #include "common/os/os.hpp"
 #include "common/os/signals.hpp"

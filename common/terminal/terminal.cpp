@@ -1,9 +1,9 @@
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
-#include "common/screen/folding.hpp"
-#include "common/screen/paging.hpp"
+#include "common/terminal/folding.hpp"
+#include "common/terminal/paging.hpp"
 
 #include <fmt/format.h>
 #include <sys/ioctl.h>

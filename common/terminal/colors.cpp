@@ -1,4 +1,4 @@
-#include "common/screen/colours.hpp"
+#include "common/terminal/colors.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
-#include "common/screen/paging.hpp"
+#include "common/terminal/paging.hpp"
 
-#include "common/screen/pager.hpp"
-#include "common/screen/terminal.hpp"
+#include "common/terminal/pager.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-#include "common/study/markdown_tree.hpp"
+#include "common/terminal/markdown_tree.hpp"
 
 #include "common/core/assert.hpp"
 

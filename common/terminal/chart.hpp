@@ -1,7 +1,7 @@
 // A chart of letters, for any terminal: each letter is explained below it by whoever draws it.
 #pragma once
 
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <cstddef>
 #include <functional>

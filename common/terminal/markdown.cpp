@@ -1,8 +1,8 @@
-#include "common/study/markdown.hpp"
+#include "common/terminal/markdown.hpp"
 
-#include "common/study/markdown_tree.hpp"
-#include "common/study/table.hpp"
-#include "common/study/wrapping.hpp"
+#include "common/terminal/markdown_tree.hpp"
+#include "common/terminal/markdown_table.hpp"
+#include "common/terminal/wrapping.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
-#include "common/study/table.hpp"
+#include "common/terminal/markdown_table.hpp"
 
-#include "common/study/wrapping.hpp"
+#include "common/terminal/wrapping.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -2,7 +2,7 @@
 // and a link is its text followed by its target in parentheses.
 #pragma once
 
-#include "common/study/markdown.hpp"
+#include "common/terminal/markdown.hpp"
 
 #include <cstddef>
 #include <cstdint>

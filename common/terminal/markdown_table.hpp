@@ -3,7 +3,7 @@
 //   their cells wrapped; and one row below the other, each cell a line behind its head.
 #pragma once
 
-#include "common/study/markdown_tree.hpp"
+#include "common/terminal/markdown_tree.hpp"
 
 #include <cstddef>
 #include <string>

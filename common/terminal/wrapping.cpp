@@ -1,4 +1,4 @@
-#include "common/study/wrapping.hpp"
+#include "common/terminal/wrapping.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "common/screen/progress_bar.hpp"
+#include "common/terminal/progress_bar.hpp"
 
 #include "common/core/time.hpp"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/core/text.hpp"
-#include "common/study/markdown_tree.hpp"
+#include "common/terminal/markdown_tree.hpp"
 
 #include <cstddef>
 #include <limits>

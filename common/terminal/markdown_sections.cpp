@@ -1,4 +1,4 @@
-#include "common/study/sections.hpp"
+#include "common/terminal/markdown_sections.hpp"
 
 #include <algorithm>
 

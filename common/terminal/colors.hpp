@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/core/node_id.hpp"
-#include "common/screen/terminal.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <cstddef>
 #include <string>

@@ -1,4 +1,4 @@
-#include "common/screen/chart.hpp"
+#include "common/terminal/chart.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "common/screen/folding.hpp"
+#include "common/terminal/folding.hpp"
 
 #include "common/core/text.hpp"
 
