@@ -1,6 +1,6 @@
 #include "common/check/every_fault.hpp"
 
-#include "common/sim/script.hpp"
+#include "common/simulator/script.hpp"
 #include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>

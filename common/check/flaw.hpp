@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/core/describe.hpp"
-#include "common/sim/scenario.hpp"
+#include "common/simulator/scenario.hpp"
 
 #include <boost/describe.hpp>
 #include <boost/mp11.hpp>

@@ -3,7 +3,7 @@
 
 #include "common/check/every_fault.hpp"
 #include "common/check/property.hpp"
-#include "common/sim/scenario.hpp"
+#include "common/simulator/scenario.hpp"
 
 #include <algorithm>
 #include <cstdint>

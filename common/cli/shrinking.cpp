@@ -3,7 +3,7 @@
 #include "common/cli/report.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
-#include "common/sim/step_text.hpp"
+#include "common/simulator/step_text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

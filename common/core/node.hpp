@@ -6,7 +6,7 @@
 #include "common/core/assert.hpp"
 #include "common/core/context.hpp"
 #include "common/core/encode.hpp"
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "common/core/inspect.hpp"
 #include "common/core/rename.hpp"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/page/film.hpp"
-#include "common/sim/scenario.hpp"
+#include "common/simulator/scenario.hpp"
 #include "common/story/phrases.hpp"
 
 #include <cstddef>

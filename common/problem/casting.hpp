@@ -6,7 +6,7 @@
 //                        word<&Play::clients>("client", "c1, c2, ...", "wishes tells")})
 #pragma once
 
-#include "common/sim/scenario.hpp"
+#include "common/simulator/scenario.hpp"
 #include "common/trace/notation.hpp"
 
 #include <cstddef>

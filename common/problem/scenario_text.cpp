@@ -5,7 +5,7 @@
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/casting.hpp"
-#include "common/sim/talk.hpp"
+#include "common/simulator/exchange.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

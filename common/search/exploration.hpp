@@ -2,7 +2,7 @@
 // is judged. Within these bounds every order is tried.
 #pragma once
 
-#include "common/sim/scenario.hpp"
+#include "common/simulator/scenario.hpp"
 
 #include <cstdint>
 #include <memory>

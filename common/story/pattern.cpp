@@ -5,7 +5,7 @@
 #include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/sim/script.hpp"
+#include "common/simulator/script.hpp"
 
 #include <fmt/format.h>
 

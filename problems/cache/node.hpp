@@ -14,7 +14,7 @@
 //   3. A write waits for the cache only after the database has stored it.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/cache/rules.hpp"
 
 #include <cstdint>

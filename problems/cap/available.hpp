@@ -9,7 +9,7 @@
 //   2. Of each origin it knows the first so many updates, without gaps.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/cap/rules.hpp"
 #include "problems/cap/updates.hpp"
 

@@ -12,7 +12,7 @@
 //   3. A client hears a value only when a majority has it, or a newer one.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/cap/rules.hpp"
 
 #include <cstdint>

@@ -10,7 +10,7 @@
 // What was answered is on the disk: each record is synced as it is written (`persist`).
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/hashring/messages.hpp"
 #include "problems/hashring/ring.hpp"
 #include "problems/hashring/rules.hpp"

@@ -10,7 +10,7 @@
 //   2. `round` is what the rules make of the list as it is now.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/loadbalancer/messages.hpp"
 #include "problems/loadbalancer/rules.hpp"
 

@@ -11,7 +11,7 @@
 //   3. Between on_start and the first round, and between rounds, there is no session.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/lock/messages.hpp"
 #include "problems/lock/rules.hpp"
 

@@ -11,7 +11,7 @@
 //   3. A broker has all records below its high watermark, and consumers read nothing else.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/queue/rules.hpp"
 
 #include <cstdint>

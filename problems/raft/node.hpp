@@ -11,7 +11,7 @@
 //   4. A leader never deletes or changes an entry of its own log.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/raft/messages.hpp"
 #include "problems/raft/rules.hpp"
 #include "problems/raft/state_machine.hpp"

@@ -10,7 +10,7 @@
 //   3. Nobody is told "unavailable" of what may have been done.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/service/rules.hpp"
 
 #include <cstdint>

@@ -12,7 +12,7 @@
 //   2. An instance is in a state once.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/service/rules.hpp"
 
 #include <map>

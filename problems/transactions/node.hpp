@@ -12,7 +12,7 @@
 //   4. What is promised is locked, and an account is locked for one transaction.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/transactions/bank.hpp"
 
 #include <map>

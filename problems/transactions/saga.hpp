@@ -12,7 +12,7 @@
 //      way back would begin too early after a power loss.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/transactions/bank.hpp"
 
 #include <cstdint>

@@ -15,7 +15,7 @@
 //   4. What a participant decides is on its disk before another hears of it.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/transactions/bank.hpp"
 
 #include <cstdint>

@@ -9,7 +9,7 @@
 //   2. What is not remembered is to be cancelled, so it is remembered until all have confirmed it.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/transactions/bank.hpp"
 
 #include <cstdint>

@@ -15,7 +15,7 @@
 #pragma once
 
 #include "common/core/assert.hpp"
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/zklock/messages.hpp"
 #include "problems/zklock/rules.hpp"
 

@@ -2,7 +2,7 @@
 // a message sent or delivered, a timer set or expired, a record written, a sync, an output.
 #pragma once
 
-#include "common/sim/world.hpp"
+#include "common/simulator/world.hpp"
 
 #include <benchmark/benchmark.h>
 

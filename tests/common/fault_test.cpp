@@ -1,4 +1,4 @@
-#include "common/sim/fault.hpp"
+#include "common/simulator/fault.hpp"
 #include "common/core/error.hpp"
 
 #include <doctest/doctest.h>

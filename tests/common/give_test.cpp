@@ -1,5 +1,5 @@
 // Which nodes `give` accepts, and what comes to their handlers.
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "common/core/describe.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 // The shrinker on runs that are made up: what breaks is a condition on the staging.
 #include "common/check/shrink.hpp"
 #include "common/core/error.hpp"
-#include "common/sim/step_text.hpp"
+#include "common/simulator/step_text.hpp"
 
 #include <doctest/doctest.h>
 

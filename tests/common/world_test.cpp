@@ -1,5 +1,5 @@
 // The world's rules, on a protocol that is as small as can be.
-#include "common/sim/world.hpp"
+#include "common/simulator/world.hpp"
 #include "common/check/run.hpp"
 #include "common/core/describe.hpp"
 #include "common/trace/trace.hpp"

@@ -1,5 +1,5 @@
 // Faults as people type them, a step a line.
-#include "common/sim/fault.hpp"
+#include "common/simulator/fault.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 #include <string_view>

@@ -1,7 +1,7 @@
 // Which moments the reference meets in the runs of its grade. tests/grading/README.md has the form
 // of moments.txt, and scripts/moments what the words mean.
 #include "common/formats/statements.hpp"
-#include "common/sim/script.hpp"
+#include "common/simulator/script.hpp"
 #include "common/study/grading.hpp"
 #include "common/os/text_file.hpp"
 #include "common/trace/value_text.hpp"

@@ -2,7 +2,7 @@
 // can.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/cache/messages.hpp"
 
 #include <cstdint>

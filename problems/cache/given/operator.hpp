@@ -1,7 +1,7 @@
 // The operator: it tells the applications which caches there are.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/cache/messages.hpp"
 
 #include <cstddef>

@@ -2,7 +2,7 @@
 // by chance what these may say. So the cache meets in a second what they bring about in a day.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/cache/messages.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // A user: it reads and writes through one application, at its own pace.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/cache/messages.hpp"
 
 #include <cstddef>

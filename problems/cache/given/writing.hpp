@@ -2,7 +2,7 @@
 // has the row at once. Behind it: the cache confirms a write, and passes it on a little later.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/cache/node.hpp"
 
 #include <map>

@@ -2,7 +2,7 @@
 // what it has seen.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/cap/messages.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The clients: a driver with a list of questions, and a writer that goes by a view of the ring.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/hashring/messages.hpp"
 #include "problems/hashring/properties/seen.hpp"
 

@@ -1,7 +1,7 @@
 // A client: it sends requests at its own pace, whether or not the ones before are answered.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/loadbalancer/messages.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The operator: it tells the balancers which backends there are.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/loadbalancer/messages.hpp"
 
 #include <cstddef>

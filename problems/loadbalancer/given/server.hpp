@@ -1,7 +1,7 @@
 // A backend: it serves requests in the order in which they come.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/loadbalancer/messages.hpp"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // request, reads included, and refuses those that are lower than the highest it has served.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/lock/messages.hpp"
 #include "problems/lock/rules.hpp"
 

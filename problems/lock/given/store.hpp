@@ -11,7 +11,7 @@
 //      so, and a search may let it ring early.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/lock/messages.hpp"
 #include "problems/lock/rules.hpp"
 

@@ -1,7 +1,7 @@
 // A client: it has something to publish, and a producer that does it.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>

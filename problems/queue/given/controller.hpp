@@ -2,7 +2,7 @@
 // numbers. It stands for a group of servers that agree with each other, and never crashes.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>

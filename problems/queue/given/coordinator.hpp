@@ -5,7 +5,7 @@
 // has said that it knows, the next one gets it, with a higher generation.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstddef>

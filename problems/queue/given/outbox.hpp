@@ -2,7 +2,7 @@
 // the event beside the row, in an outbox, and passes it on.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>

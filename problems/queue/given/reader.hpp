@@ -2,7 +2,7 @@
 // sees whether anything is missing or has changed.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // again, or else offsets, and refuses an owner that has a successor.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // transaction, and a reader that takes only what was committed.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // when that one deletes it; if nobody does, the next one gets it.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/queue/messages.hpp"
 
 #include <cstdint>

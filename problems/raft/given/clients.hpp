@@ -1,7 +1,7 @@
 // Those who ask: a client with one command outstanding at a time, and an operator.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/raft/messages.hpp"
 
 #include <cstdint>

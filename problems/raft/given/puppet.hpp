@@ -5,7 +5,7 @@
 // It never stands by itself, and says only what a server with its log might say.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/raft/messages.hpp"
 #include "problems/raft/rules.hpp"
 

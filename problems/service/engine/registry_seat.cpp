@@ -1,6 +1,6 @@
 #include "problems/service/engine/registry_seat.hpp"
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "common/core/text.hpp"
 #include "problems/service/engine/wire.hpp"
 #include "problems/service/properties/judges.hpp"

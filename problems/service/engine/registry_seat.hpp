@@ -3,7 +3,7 @@
 // A request that fails is not answered, as if it were lost.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "common/live/etcd.hpp"
 #include "problems/service/messages.hpp"
 

@@ -2,7 +2,7 @@
 // that whichever instance is asked, and however often, there is one.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/service/messages.hpp"
 
 #include <set>

@@ -3,7 +3,7 @@
 // not heard of that yet, and only then goes. Soon after that its successor begins.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/service/rules.hpp"
 
 #include <cstdint>

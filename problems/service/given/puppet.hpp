@@ -3,7 +3,7 @@
 // sidecar, which only keeps it registered.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/service/messages.hpp"
 
 #include <span>

@@ -2,7 +2,7 @@
 // reads it again.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/service/messages.hpp"
 
 #include <span>

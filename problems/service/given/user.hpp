@@ -1,7 +1,7 @@
 // A user: it sends requests at its own pace, whether or not the ones before are answered.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/service/messages.hpp"
 
 #include <cstdint>

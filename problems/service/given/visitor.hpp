@@ -3,7 +3,7 @@
 // visitors speak of the same ids, so each order of their messages comes about.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/service/messages.hpp"
 
 #include <cstdint>

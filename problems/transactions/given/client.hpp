@@ -1,7 +1,7 @@
 // A client of the bank: it wants one transfer after the other, and waits for the answer to each.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/transactions/messages.hpp"
 
 #include <cstdint>

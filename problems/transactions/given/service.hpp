@@ -2,7 +2,7 @@
 // a local transaction of its own. It knows nothing of the whole.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/transactions/bank.hpp"
 
 #include <cstdint>

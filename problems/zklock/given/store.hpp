@@ -18,7 +18,7 @@
 //   4. A session has one connection: what comes over an earlier one changes nothing.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/zklock/given/tree.hpp"
 #include "problems/zklock/messages.hpp"
 

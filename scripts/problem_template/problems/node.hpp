@@ -1,7 +1,7 @@
 // A server that hands out tickets. A number is on its disk before anybody hears of it.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/newproblem/rules.hpp"
 
 #include <span>

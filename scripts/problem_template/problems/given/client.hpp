@@ -1,7 +1,7 @@
 // A client that draws a ticket now and then.
 #pragma once
 
-#include "common/core/give.hpp"
+#include "common/core/dispatch.hpp"
 #include "problems/newproblem/messages.hpp"
 
 #include <span>

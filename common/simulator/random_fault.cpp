@@ -1,5 +1,5 @@
 // Faults that are drawn from a seed.
-#include "common/sim/fault.hpp"
+#include "common/simulator/fault.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

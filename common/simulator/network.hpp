@@ -4,7 +4,7 @@
 
 #include "common/core/random.hpp"
 #include "common/core/time.hpp"
-#include "common/sim/fault.hpp"
+#include "common/simulator/fault.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/core/node.hpp"
-#include "common/sim/fault.hpp"
+#include "common/simulator/fault.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,4 +1,4 @@
-#include "common/sim/network.hpp"
+#include "common/simulator/network.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // What a world does with scripts and faults.
-#include "common/sim/world.hpp"
+#include "common/simulator/world.hpp"
 
 #include "common/core/assert.hpp"
 #include "common/trace/value_text.hpp"

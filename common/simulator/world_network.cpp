@@ -1,5 +1,5 @@
 // How the messages of a world leave, travel and arrive.
-#include "common/sim/world.hpp"
+#include "common/simulator/world.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,9 +1,9 @@
-#include "common/sim/talk.hpp"
+#include "common/simulator/exchange.hpp"
 
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/sim/speaker.hpp"
+#include "common/simulator/scripted_peer.hpp"
 #include "common/trace/notation.hpp"
 #include "common/trace/quotation.hpp"
 

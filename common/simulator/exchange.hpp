@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/formats/statements.hpp"
-#include "common/sim/scenario.hpp"
+#include "common/simulator/scenario.hpp"
 
 #include <array>
 #include <span>

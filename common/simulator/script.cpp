@@ -1,4 +1,4 @@
-#include "common/sim/script.hpp"
+#include "common/simulator/script.hpp"
 
 #include "common/trace/value_text.hpp"
 

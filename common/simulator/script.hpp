@@ -1,7 +1,7 @@
 // A script under way.
 #pragma once
 
-#include "common/sim/fault.hpp"
+#include "common/simulator/fault.hpp"
 
 #include <cstddef>
 #include <string_view>

@@ -1,6 +1,6 @@
-#include "common/sim/step_text.hpp"
+#include "common/simulator/step_text.hpp"
 
-#include "common/sim/fault.hpp"
+#include "common/simulator/fault.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -13,11 +13,11 @@
 #pragma once
 
 #include "common/core/node.hpp"
-#include "common/sim/clock.hpp"
-#include "common/sim/fault.hpp"
-#include "common/sim/network.hpp"
-#include "common/sim/queue.hpp"
-#include "common/sim/script.hpp"
+#include "common/simulator/clock.hpp"
+#include "common/simulator/fault.hpp"
+#include "common/simulator/network.hpp"
+#include "common/simulator/event_queue.hpp"
+#include "common/simulator/script.hpp"
 #include "common/trace/event.hpp"
 
 #include <array>

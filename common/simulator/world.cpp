@@ -1,4 +1,4 @@
-#include "common/sim/world.hpp"
+#include "common/simulator/world.hpp"
 
 #include "common/core/assert.hpp"
 

@@ -3,9 +3,9 @@
 
 #include "common/core/node.hpp"
 #include "common/formats/statements.hpp"
-#include "common/sim/fault.hpp"
-#include "common/sim/network.hpp"
-#include "common/sim/world.hpp"
+#include "common/simulator/fault.hpp"
+#include "common/simulator/network.hpp"
+#include "common/simulator/world.hpp"
 
 #include <functional>
 #include <memory>
@@ -40,7 +40,7 @@ struct Scenario {
   // Clients have connections to nodes under test: what they have sent to one that crashes does not
   // reach it when it is back.
   bool clients_connect = false;
-  std::vector<std::string_view> script;      // see common/sim/fault.hpp
+  std::vector<std::string_view> script;      // see common/simulator/fault.hpp
   std::vector<std::string_view> properties;  // ids of what is judged here
   MakeCast cast{};
   // Names for parts that faults may use, such as `leader`, and who plays them now.

@@ -1,6 +1,6 @@
-#include "common/sim/speaker.hpp"
+#include "common/simulator/scripted_peer.hpp"
 
-#include "common/sim/script.hpp"
+#include "common/simulator/script.hpp"
 #include "common/trace/notation.hpp"
 #include "common/trace/quotation.hpp"
 
