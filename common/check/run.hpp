@@ -1,7 +1,7 @@
 // Runs one scenario once, with its properties watching.
 #pragma once
 
-#include "common/check/every_fault.hpp"
+#include "common/fault_injection/fault_sweep.hpp"
 #include "common/check/property.hpp"
 #include "common/simulator/scenario.hpp"
 

@@ -1,7 +1,7 @@
 // A run that broke something, as `check` keeps it and tells of it.
 #pragma once
 
-#include "common/cli/shrinking.hpp"
+#include "common/fault_injection/shrunk_run.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/page/film.hpp"
 

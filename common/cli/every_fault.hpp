@@ -1,7 +1,7 @@
 // `check --every-fault`: a scenario once as it is, and again with each fault at each moment.
 #pragma once
 
-#include "common/check/every_fault.hpp"
+#include "common/fault_injection/fault_sweep.hpp"
 #include "common/cli/breakdown.hpp"
 #include "common/cli/check_progress.hpp"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/cli/pictures.hpp"
-#include "common/cli/shrinking.hpp"
+#include "common/fault_injection/shrunk_run.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/study/grading.hpp"
 

@@ -1,6 +1,6 @@
 #include "common/study/demand.hpp"
 
-#include "common/check/pairs.hpp"
+#include "common/fault_injection/fault_pairs.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -2,7 +2,7 @@
 // one run is made. The same implementation gets the same grade on every machine.
 #pragma once
 
-#include "common/check/every_fault.hpp"
+#include "common/fault_injection/fault_sweep.hpp"
 #include "common/check/run.hpp"
 #include "common/study/rubric.hpp"
 

@@ -2,7 +2,7 @@
 // scenarios.
 #pragma once
 
-#include "common/check/every_fault.hpp"
+#include "common/fault_injection/fault_sweep.hpp"
 
 #include <cstddef>
 #include <cstdint>

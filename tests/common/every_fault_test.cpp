@@ -1,5 +1,5 @@
-#include "common/check/every_fault.hpp"
-#include "common/check/pairs.hpp"
+#include "common/fault_injection/fault_sweep.hpp"
+#include "common/fault_injection/fault_pairs.hpp"
 
 #include <doctest/doctest.h>
 

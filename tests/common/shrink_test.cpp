@@ -1,5 +1,5 @@
 // The shrinker on runs that are made up: what breaks is a condition on the staging.
-#include "common/check/shrink.hpp"
+#include "common/fault_injection/shrinker.hpp"
 #include "common/core/error.hpp"
 #include "common/simulator/step_text.hpp"
 

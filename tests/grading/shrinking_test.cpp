@@ -1,5 +1,5 @@
 // What known flaws are shrunk to, and how it is told.
-#include "common/cli/shrinking.hpp"
+#include "common/fault_injection/shrunk_run.hpp"
 #include "tests/cli/program.hpp"
 #include "tests/grading/problem_named.hpp"
 

@@ -3,7 +3,7 @@
 #include "tests/problem/graded.hpp"
 
 #include "common/cli/grade.hpp"
-#include "common/cli/shrinking.hpp"
+#include "common/fault_injection/shrunk_run.hpp"
 #include "common/study/grading.hpp"
 #include "tests/paths.hpp"
 #include "tests/problem/written.hpp"

@@ -1,4 +1,4 @@
-#include "common/check/pairs.hpp"
+#include "common/fault_injection/fault_pairs.hpp"
 
 #include <algorithm>
 #include <bit>

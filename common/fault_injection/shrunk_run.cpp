@@ -1,4 +1,4 @@
-#include "common/cli/shrinking.hpp"
+#include "common/fault_injection/shrunk_run.hpp"
 
 #include "common/cli/report.hpp"
 #include "common/core/assert.hpp"

@@ -1,4 +1,4 @@
-#include "common/check/shrink.hpp"
+#include "common/fault_injection/shrinker.hpp"
 
 #include "common/simulator/step_text.hpp"
 

@@ -1,7 +1,7 @@
 // A run that broke something, made as small as can be, and the command that runs it again.
 #pragma once
 
-#include "common/check/shrink.hpp"
+#include "common/fault_injection/shrinker.hpp"
 #include "common/cli/verbs.hpp"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // code that a run without one never reaches, and only a second fault can interrupt it.
 #pragma once
 
-#include "common/check/every_fault.hpp"
+#include "common/fault_injection/fault_sweep.hpp"
 
 #include <cstddef>
 #include <span>

@@ -1,4 +1,4 @@
-#include "common/check/every_fault.hpp"
+#include "common/fault_injection/fault_sweep.hpp"
 
 #include "common/simulator/script.hpp"
 #include "common/trace/value_text.hpp"
