@@ -1,7 +1,7 @@
 // Which events of a run may have led to its last one.
 #pragma once
 
-#include "common/check/property.hpp"
+#include "common/properties/property.hpp"
 #include "common/trace/trace.hpp"
 
 #include <span>

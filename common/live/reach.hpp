@@ -1,7 +1,7 @@
 // Which faults can be done to a real system. The story must tell of none that is not done.
 #pragma once
 
-#include "common/check/run.hpp"
+#include "common/properties/run.hpp"
 
 #include <string>
 #include <string_view>

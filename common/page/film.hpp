@@ -2,7 +2,7 @@
 // it.
 #pragma once
 
-#include "common/check/run.hpp"
+#include "common/properties/run.hpp"
 #include "common/trace/trace.hpp"
 
 #include <cstddef>

@@ -7,7 +7,7 @@
 //   the properties' state, the faults so far, each node's state, the messages under way in order.
 #pragma once
 
-#include "common/check/property.hpp"
+#include "common/properties/property.hpp"
 #include "common/search/exploration.hpp"
 #include "common/search/flat_table.hpp"
 #include "common/search/life.hpp"

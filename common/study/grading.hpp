@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/fault_injection/fault_sweep.hpp"
-#include "common/check/run.hpp"
+#include "common/properties/run.hpp"
 #include "common/study/rubric.hpp"
 
 #include <cstdint>

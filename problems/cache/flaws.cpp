@@ -1,6 +1,6 @@
 #include "problems/cache/parts.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "common/core/hash.hpp"
 #include "problems/cache/given/writing.hpp"
 #include "problems/cache/node.hpp"

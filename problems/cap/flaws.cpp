@@ -1,6 +1,6 @@
 #include "problems/cap/parts.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/cap/available.hpp"
 #include "problems/cap/node.hpp"
 

@@ -2,7 +2,7 @@
 // every run of its scenario.
 #include "problems/hashring/parts.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/hash.hpp"
 #include "problems/hashring/node.hpp"

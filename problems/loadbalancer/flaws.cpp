@@ -1,6 +1,6 @@
 #include "problems/loadbalancer/parts.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "common/core/hash.hpp"
 #include "problems/loadbalancer/node.hpp"
 

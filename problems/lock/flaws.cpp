@@ -1,6 +1,6 @@
 #include "problems/lock/parts.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/lock/given/resource.hpp"
 #include "problems/lock/given/store.hpp"
 #include "problems/lock/node.hpp"

@@ -1,6 +1,6 @@
 #include "problems/queue/parts.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "common/core/hash.hpp"
 #include "problems/queue/given/outbox.hpp"
 #include "problems/queue/given/transactions.hpp"

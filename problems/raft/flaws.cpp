@@ -1,6 +1,6 @@
 #include "problems/raft/parts.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/raft/node.hpp"
 
 #include <algorithm>

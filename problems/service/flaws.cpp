@@ -1,6 +1,6 @@
 #include "problems/service/parts.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/service/given/provider.hpp"
 #include "problems/service/node.hpp"
 #include "problems/service/registry.hpp"

@@ -1,6 +1,6 @@
 #include "problems/service/parts.hpp"
 
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 #include "problems/service/exhibit/grpc.hpp"
 #include "problems/service/exhibit/metrics.hpp"
 #include "problems/service/exhibit/storm.hpp"

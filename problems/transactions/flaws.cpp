@@ -1,6 +1,6 @@
 #include "problems/transactions/parts.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/transactions/given/service.hpp"
 #include "problems/transactions/node.hpp"
 #include "problems/transactions/saga.hpp"

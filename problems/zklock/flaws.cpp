@@ -1,6 +1,6 @@
 #include "problems/zklock/parts.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/zklock/given/resource.hpp"
 #include "problems/zklock/given/store.hpp"
 #include "problems/zklock/given/tree.hpp"

@@ -1,5 +1,5 @@
 // Events of a five-server Raft world a second, without a trace and with every property watching.
-#include "common/check/run.hpp"
+#include "common/properties/run.hpp"
 #include "problems/raft/given/clients.hpp"
 #include "problems/raft/node.hpp"
 #include "problems/raft/parts.hpp"

@@ -1,6 +1,6 @@
-#include "common/check/clerk.hpp"
+#include "common/properties/monitors.hpp"
 
-#include "common/check/property.hpp"
+#include "common/properties/property.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "common/check/property.hpp"
+#include "common/properties/property.hpp"
 
 #include <doctest/doctest.h>
 

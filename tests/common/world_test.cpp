@@ -1,6 +1,6 @@
 // The world's rules, on a protocol that is as small as can be.
 #include "common/simulator/world.hpp"
-#include "common/check/run.hpp"
+#include "common/properties/run.hpp"
 #include "common/core/describe.hpp"
 #include "common/trace/trace.hpp"
 

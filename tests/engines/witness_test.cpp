@@ -1,6 +1,6 @@
 // To whom the judges of the lock are told to put a change in a real etcd down.
 #include "problems/lock/engine/witness.hpp"
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "tests/problem/names.hpp"
 
 #include <doctest/doctest.h>

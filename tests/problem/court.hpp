@@ -1,7 +1,7 @@
 // One property before hand-made events: each must say no when it should, and only then.
 #pragma once
 
-#include "common/check/property.hpp"
+#include "common/properties/property.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 #include "tests/problem/standard.hpp"
 
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "common/trace/trace.hpp"
 #include "tests/sanitized.hpp"
 

@@ -2,7 +2,7 @@
 // said to break, and the reference breaks nothing.
 #pragma once
 
-#include "common/check/run.hpp"
+#include "common/properties/run.hpp"
 #include "common/problem/problem.hpp"
 #include "common/study/rubric.hpp"
 

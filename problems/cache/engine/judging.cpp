@@ -1,6 +1,6 @@
 #include "problems/cache/engine/judging.hpp"
 
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 
 #include <algorithm>
 #include <array>

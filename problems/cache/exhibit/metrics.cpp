@@ -1,7 +1,7 @@
 #include "problems/cache/exhibit/metrics.hpp"
 
-#include "common/check/judging.hpp"
-#include "common/check/metrics.hpp"
+#include "common/properties/checker_support.hpp"
+#include "common/properties/metrics.hpp"
 #include "problems/cache/messages.hpp"
 
 #include <fmt/format.h>

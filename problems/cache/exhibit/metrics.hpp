@@ -1,7 +1,7 @@
 // What a monitoring system would see of a run: `dsys cache demo --metrics`.
 #pragma once
 
-#include "common/check/summary.hpp"
+#include "common/properties/summary.hpp"
 
 #include <memory>
 

@@ -1,7 +1,7 @@
 // What several properties of the cache share. Included by their files only.
 #pragma once
 
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 #include "problems/cache/parts.hpp"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 // the change is confirmed, or the node shows its points, no lookup of that node is judged.
 #pragma once
 
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 #include "problems/hashring/parts.hpp"
 #include "problems/hashring/properties/seen.hpp"
 

@@ -2,7 +2,7 @@
 // it; and for how long a client may be certain of its lease. Included by the judges only.
 #pragma once
 
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 #include "common/core/time.hpp"
 #include "problems/lock/parts.hpp"
 

@@ -1,7 +1,7 @@
 // What several properties of Raft share. Included by their files only.
 #pragma once
 
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 #include "problems/raft/parts.hpp"
 #include "problems/raft/state_machine.hpp"
 

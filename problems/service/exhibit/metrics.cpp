@@ -1,6 +1,6 @@
 #include "problems/service/exhibit/metrics.hpp"
 
-#include "common/check/metrics.hpp"
+#include "common/properties/metrics.hpp"
 #include "problems/service/properties/caller_book.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 // breakers and lists. It is counted from outside, so a learner's program has the same metrics.
 #pragma once
 
-#include "common/check/summary.hpp"
+#include "common/properties/summary.hpp"
 
 #include <memory>
 

@@ -2,7 +2,7 @@
 // life of one node under test, from the events at that node.
 #pragma once
 
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 #include "problems/service/parts.hpp"
 
 #include <map>

@@ -1,7 +1,7 @@
 // What several properties of transactions share. Included by their files only.
 #pragma once
 
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 #include "problems/transactions/parts.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // The judges of the simulator, with allowances for what no client can help on a real ZooKeeper.
 #pragma once
 
-#include "common/check/property.hpp"
+#include "common/properties/property.hpp"
 
 #include <vector>
 

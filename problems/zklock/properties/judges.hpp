@@ -1,7 +1,7 @@
 // What several properties of the lock share. Included by their files only.
 #pragma once
 
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 #include "problems/zklock/given/tree.hpp"
 #include "problems/zklock/parts.hpp"
 #include "problems/zklock/rules.hpp"

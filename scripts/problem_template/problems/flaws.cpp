@@ -1,5 +1,5 @@
 // The usual mistakes: each is the reference with one thing replaced.
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/newproblem/node.hpp"
 #include "problems/newproblem/parts.hpp"
 

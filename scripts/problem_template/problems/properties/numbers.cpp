@@ -1,5 +1,5 @@
 // What must hold, judged from outside.
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 #include "problems/newproblem/parts.hpp"
 
 #include <fmt/format.h>

@@ -13,7 +13,7 @@
 //   };
 #pragma once
 
-#include "common/check/members.hpp"
+#include "common/properties/struct_members.hpp"
 #include "common/core/encode.hpp"
 #include "common/core/rename.hpp"
 #include "common/trace/event.hpp"

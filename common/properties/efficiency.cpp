@@ -1,4 +1,4 @@
-#include "common/check/efficiency.hpp"
+#include "common/properties/efficiency.hpp"
 
 namespace dsys::check {
 

@@ -2,7 +2,7 @@
 // the files of properties only.
 #pragma once
 
-#include "common/check/property.hpp"
+#include "common/properties/property.hpp"
 #include "common/core/rename.hpp"
 #include "common/trace/event.hpp"
 

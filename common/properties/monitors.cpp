@@ -1,4 +1,4 @@
-#include "common/check/clerk.hpp"
+#include "common/properties/monitors.hpp"
 
 #include <algorithm>
 

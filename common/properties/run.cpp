@@ -1,4 +1,4 @@
-#include "common/check/run.hpp"
+#include "common/properties/run.hpp"
 
 #include "common/core/error.hpp"
 

@@ -1,4 +1,4 @@
-#include "common/check/flaw.hpp"
+#include "common/properties/flaw.hpp"
 
 #include <algorithm>
 #include <memory>

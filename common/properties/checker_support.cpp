@@ -1,4 +1,4 @@
-#include "common/check/judging.hpp"
+#include "common/properties/checker_support.hpp"
 
 #include "common/core/encode.hpp"
 

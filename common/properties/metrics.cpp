@@ -1,4 +1,4 @@
-#include "common/check/metrics.hpp"
+#include "common/properties/metrics.hpp"
 
 #include <fmt/format.h>
 

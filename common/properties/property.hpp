@@ -11,7 +11,7 @@
 // stands beside the others so that none of them holds only because nothing happened.
 #pragma once
 
-#include "common/check/clerk.hpp"
+#include "common/properties/monitors.hpp"
 #include "common/core/rename.hpp"
 #include "common/trace/event.hpp"
 

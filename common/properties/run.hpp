@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/fault_injection/fault_sweep.hpp"
-#include "common/check/property.hpp"
+#include "common/properties/property.hpp"
 #include "common/simulator/scenario.hpp"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-#include "common/check/property.hpp"
+#include "common/properties/property.hpp"
 
 #include "common/core/assert.hpp"
 #include "common/core/text.hpp"
