@@ -4,7 +4,7 @@
 #include "common/cli/exploration.hpp"
 #include "common/cli/pictures.hpp"
 #include "common/cli/report.hpp"
-#include "common/cli/saved_way.hpp"
+#include "common/model_checker/saved_counterexample.hpp"
 #include "common/cli/scenario_file.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/cli/verbs.hpp"

@@ -3,7 +3,7 @@
 
 #include "common/cli/verbs.hpp"
 #include "common/problem/problem.hpp"
-#include "common/search/exploration.hpp"
+#include "common/model_checker/exploration.hpp"
 
 #include <cstdint>
 #include <string>

@@ -3,7 +3,7 @@
 #include "common/cli/exploration.hpp"
 #include "common/cli/play_table.hpp"
 #include "common/cli/report.hpp"
-#include "common/cli/saved_way.hpp"
+#include "common/model_checker/saved_counterexample.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
 #include "common/page/forms.hpp"

@@ -6,7 +6,7 @@
 #include "common/cli/progress.hpp"
 #include "common/cli/report.hpp"
 #include "common/cli/run_words.hpp"
-#include "common/cli/saved_way.hpp"
+#include "common/model_checker/saved_counterexample.hpp"
 #include "common/cli/scenario_file.hpp"
 #include "common/core/error.hpp"
 #include "common/terminal/paging.hpp"

@@ -3,7 +3,7 @@
 
 #include "common/page/camera.hpp"
 #include "common/page/film.hpp"
-#include "common/problem/game.hpp"
+#include "common/model_checker/game.hpp"
 #include "common/problem/problem.hpp"
 #include "common/story/flaw_story.hpp"
 

@@ -9,8 +9,8 @@
 #include "common/properties/run.hpp"
 #include "common/properties/summary.hpp"
 #include "common/core/embedded.hpp"
-#include "common/search/exploration.hpp"
-#include "common/search/outcome.hpp"
+#include "common/model_checker/exploration.hpp"
+#include "common/model_checker/outcome.hpp"
 #include "common/study/rubric.hpp"
 #include "common/trace/trace.hpp"
 

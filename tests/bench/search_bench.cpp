@@ -1,7 +1,7 @@
 // How many transitions a second a search takes. The abstract commit has tables that fit the cache
 // with 7 managers, and 61 million states with 10; the explorer adds nodes, messages and properties.
-#include "common/search/explorer.hpp"
-#include "common/search/search.hpp"
+#include "common/model_checker/explorer.hpp"
+#include "common/model_checker/breadth_first_search.hpp"
 #include "problems/raft/parts.hpp"
 #include "tests/common/two_phase_commit.hpp"
 

@@ -1,5 +1,5 @@
 // The explorer, on nodes so small that all their orders can be counted by hand.
-#include "common/search/explorer.hpp"
+#include "common/model_checker/explorer.hpp"
 
 #include "common/core/describe.hpp"
 

@@ -1,5 +1,5 @@
 // The search core, on models that others have counted.
-#include "common/search/search.hpp"
+#include "common/model_checker/breadth_first_search.hpp"
 #include "tests/common/two_phase_commit.hpp"
 #include "tests/sanitized.hpp"
 

@@ -2,7 +2,7 @@
 // is lost, also where the declaration is wrong.
 #include "common/core/describe.hpp"
 #include "common/core/rename.hpp"
-#include "common/search/explorer.hpp"
+#include "common/model_checker/explorer.hpp"
 
 #include <doctest/doctest.h>
 

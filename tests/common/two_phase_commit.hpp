@@ -4,7 +4,7 @@
 // may change places: then 314 of these differ.
 #pragma once
 
-#include "common/search/search.hpp"
+#include "common/model_checker/breadth_first_search.hpp"
 
 #include <algorithm>
 #include <array>

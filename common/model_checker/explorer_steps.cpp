@@ -1,6 +1,6 @@
 // What follows a state: every step that is possible there, as a state in numbers. This is the inner
 // loop of a search.
-#include "common/search/explorer.hpp"
+#include "common/model_checker/explorer.hpp"
 
 #include <algorithm>
 #include <array>

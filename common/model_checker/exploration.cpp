@@ -1,4 +1,4 @@
-#include "common/search/exploration.hpp"
+#include "common/model_checker/exploration.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -12,10 +12,10 @@
 #pragma once
 
 #include "common/os/parallel_for.hpp"
-#include "common/search/outcome.hpp"
-#include "common/search/state_list.hpp"
-#include "common/search/state_record.hpp"
-#include "common/search/state_store.hpp"
+#include "common/model_checker/outcome.hpp"
+#include "common/model_checker/state_list.hpp"
+#include "common/model_checker/state_record.hpp"
+#include "common/model_checker/state_store.hpp"
 
 #include <algorithm>
 #include <array>

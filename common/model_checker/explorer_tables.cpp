@@ -1,5 +1,5 @@
 // How an explorer numbers what it meets, asks nodes what they do, and properties what they say.
-#include "common/search/explorer.hpp"
+#include "common/model_checker/explorer.hpp"
 
 #include "common/core/assert.hpp"
 #include "common/core/encode.hpp"

@@ -5,9 +5,9 @@
 // table's room to grow, 7 to 14 bytes for finding it again.
 #pragma once
 
-#include "common/search/chunks.hpp"
-#include "common/search/state_list.hpp"
-#include "common/search/state_record.hpp"
+#include "common/model_checker/chunks.hpp"
+#include "common/model_checker/state_list.hpp"
+#include "common/model_checker/state_record.hpp"
 
 #include <algorithm>
 #include <array>

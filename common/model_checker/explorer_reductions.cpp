@@ -8,7 +8,7 @@
 // under all names, and must agree. So what is left out is, step for step, what is followed under
 // other names: nothing is missed, whatever the nodes are, and wherever the search begins. Where the
 // comparison fails, the search begins anew without it.
-#include "common/search/explorer.hpp"
+#include "common/model_checker/explorer.hpp"
 
 #include <algorithm>
 #include <array>

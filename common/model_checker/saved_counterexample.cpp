@@ -1,4 +1,4 @@
-#include "common/cli/saved_way.hpp"
+#include "common/model_checker/saved_counterexample.hpp"
 
 #include "common/bridge/reading.hpp"
 #include "common/cli/exploration.hpp"

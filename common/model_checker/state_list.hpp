@@ -1,7 +1,7 @@
 // States of one shard that a search came to and has not looked up yet, one after another.
 #pragma once
 
-#include "common/search/state_record.hpp"
+#include "common/model_checker/state_record.hpp"
 
 #include <cstddef>
 #include <cstdint>

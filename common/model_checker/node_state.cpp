@@ -1,4 +1,4 @@
-#include "common/search/life.hpp"
+#include "common/model_checker/node_state.hpp"
 
 #include "common/core/encode.hpp"
 

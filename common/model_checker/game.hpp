@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/problem/problem.hpp"
-#include "common/search/steps.hpp"
+#include "common/model_checker/steps.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -1,5 +1,5 @@
 // What an explorer does before a search and after it: the opening, and a path told or found again.
-#include "common/search/explorer.hpp"
+#include "common/model_checker/explorer.hpp"
 
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"

@@ -8,12 +8,12 @@
 #pragma once
 
 #include "common/properties/property.hpp"
-#include "common/search/exploration.hpp"
-#include "common/search/flat_table.hpp"
-#include "common/search/life.hpp"
-#include "common/search/search.hpp"
-#include "common/search/steps.hpp"
-#include "common/search/telling.hpp"
+#include "common/model_checker/exploration.hpp"
+#include "common/model_checker/flat_table.hpp"
+#include "common/model_checker/node_state.hpp"
+#include "common/model_checker/breadth_first_search.hpp"
+#include "common/model_checker/steps.hpp"
+#include "common/model_checker/path_observer.hpp"
 
 #include <algorithm>
 #include <cstdint>

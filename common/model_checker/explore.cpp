@@ -4,9 +4,9 @@
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/problem/game.hpp"
+#include "common/model_checker/game.hpp"
 #include "common/problem/problem.hpp"
-#include "common/search/explorer.hpp"
+#include "common/model_checker/explorer.hpp"
 #include "common/trace/trace.hpp"
 #include "common/trace/value_text.hpp"
 

@@ -1,4 +1,4 @@
-#include "common/search/explorer.hpp"
+#include "common/model_checker/explorer.hpp"
 
 #include "common/core/assert.hpp"
 

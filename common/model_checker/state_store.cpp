@@ -1,4 +1,4 @@
-#include "common/search/state_store.hpp"
+#include "common/model_checker/state_store.hpp"
 
 #include "common/core/assert.hpp"
 

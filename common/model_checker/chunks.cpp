@@ -1,4 +1,4 @@
-#include "common/search/chunks.hpp"
+#include "common/model_checker/chunks.hpp"
 
 #include "common/os/os.hpp"
 
