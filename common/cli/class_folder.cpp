@@ -1,6 +1,6 @@
 #include "common/cli/class_folder.hpp"
 
-#include "common/cli/kit.hpp"
+#include "common/starter_kits/kit.hpp"
 #include "common/cli/report.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"

@@ -1,7 +1,7 @@
 #include "common/cli/grade.hpp"
 
 #include "common/cli/grade_watch.hpp"
-#include "common/cli/kit.hpp"
+#include "common/starter_kits/kit.hpp"
 #include "common/cli/progress.hpp"
 #include "common/cli/report.hpp"
 #include "common/os/shell_quoting.hpp"

@@ -1,7 +1,7 @@
 #include "common/cli/grade_watch.hpp"
 
 #include "common/os/worker_process.hpp"
-#include "common/cli/kit.hpp"
+#include "common/starter_kits/kit.hpp"
 #include "common/cli/report.hpp"
 #include "common/core/error.hpp"
 #include "common/os/text_file.hpp"

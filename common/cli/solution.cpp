@@ -1,10 +1,10 @@
 #include "common/cli/solution.hpp"
 
-#include "common/cli/handlers.hpp"
-#include "common/cli/kit.hpp"
+#include "common/starter_kits/handlers.hpp"
+#include "common/starter_kits/kit.hpp"
 #include "common/cli/progress.hpp"
 #include "common/cli/report.hpp"
-#include "common/cli/source_functions.hpp"
+#include "common/starter_kits/source_functions.hpp"
 #include "common/core/embedded.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"

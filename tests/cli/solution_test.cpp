@@ -1,6 +1,6 @@
 // The reference's solution beside the learner's own.
 #include "apps/dsys/problems.hpp"
-#include "common/cli/source_functions.hpp"
+#include "common/starter_kits/source_functions.hpp"
 #include "tests/cli/program.hpp"
 
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 // The declarations of a starter kit: the templates of the languages, and how one is filled in.
-#include "common/cli/declarations.hpp"
-#include "common/cli/template.hpp"
+#include "common/starter_kits/declarations.hpp"
+#include "common/starter_kits/template.hpp"
 #include "common/core/embedded.hpp"
 
 #include <doctest/doctest.h>

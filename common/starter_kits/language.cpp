@@ -1,6 +1,6 @@
-#include "common/cli/language.hpp"
+#include "common/starter_kits/language.hpp"
 
-#include "common/cli/template.hpp"
+#include "common/starter_kits/template.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/time.hpp"
 

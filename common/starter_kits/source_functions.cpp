@@ -1,4 +1,4 @@
-#include "common/cli/source_functions.hpp"
+#include "common/starter_kits/source_functions.hpp"
 
 #include "common/core/text.hpp"
 

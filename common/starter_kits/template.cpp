@@ -1,4 +1,4 @@
-#include "common/cli/template.hpp"
+#include "common/starter_kits/template.hpp"
 
 #include "common/core/assert.hpp"
 

@@ -1,5 +1,5 @@
 // A problem's handlers.txt, read and held against its protocol: what a learner's first file has in
-// every language. common/bridge/kits/README.md describes the form.
+// every language. common/starter_kits/README.md describes the form.
 #pragma once
 
 #include "common/bridge/types.hpp"

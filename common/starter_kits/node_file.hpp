@@ -1,5 +1,5 @@
 // The file in which a learner writes the answer: a problem's handlers.txt in a language, by
-// common/bridge/kits/LANGUAGE/node.template. That has the words of messages.template
+// common/starter_kits/LANGUAGE/node.template. That has the words of messages.template
 // (language.hpp), which it may override, and these:
 //
 //   members               how the node's fields and functions are named
@@ -22,8 +22,8 @@
 //     action (with name), function (with name, parameter, type, result)
 #pragma once
 
-#include "common/cli/handlers.hpp"
-#include "common/cli/language.hpp"
+#include "common/starter_kits/handlers.hpp"
+#include "common/starter_kits/language.hpp"
 #include "common/problem/problem.hpp"
 
 #include <string>

@@ -1,7 +1,7 @@
-#include "common/cli/first_file.hpp"
+#include "common/starter_kits/node_file.hpp"
 
 #include "common/formats/json.hpp"
-#include "common/cli/template.hpp"
+#include "common/starter_kits/template.hpp"
 
 #include <cctype>
 #include <cstddef>

@@ -1,4 +1,4 @@
-#include "common/cli/kit.hpp"
+#include "common/starter_kits/kit.hpp"
 
 #include "common/bridge/program.hpp"
 #include "common/formats/json.hpp"

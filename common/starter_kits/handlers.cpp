@@ -1,4 +1,4 @@
-#include "common/cli/handlers.hpp"
+#include "common/starter_kits/handlers.hpp"
 
 #include "common/core/error.hpp"
 

@@ -1,6 +1,6 @@
 // A problem's messages, timers, records, outputs and configuration as a learner declares them, from
 // the same description that `protocol` prints. Each language has a template beside its library,
-// common/bridge/kits/LANGUAGE/messages.template (language.hpp), which is filled in with
+// common/starter_kits/LANGUAGE/messages.template (language.hpp), which is filled in with
 //
 //   problem, role, durations (are there any?), and the lists messages, timers, config and arriving
 //   (all that can come in) of name, comma (there is one more behind it)
@@ -15,7 +15,7 @@
 //         or open (the standard value does not tell the type)
 #pragma once
 
-#include "common/cli/language.hpp"
+#include "common/starter_kits/language.hpp"
 #include "common/problem/problem.hpp"
 
 #include <string_view>

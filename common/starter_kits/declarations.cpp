@@ -1,7 +1,7 @@
-#include "common/cli/declarations.hpp"
+#include "common/starter_kits/declarations.hpp"
 
 #include "common/formats/json.hpp"
-#include "common/cli/template.hpp"
+#include "common/starter_kits/template.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/time.hpp"
 
