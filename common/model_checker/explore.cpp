@@ -1,6 +1,6 @@
 // Searches, and paths that a search has found.
-#include "common/bridge/reading.hpp"
-#include "common/bridge/state_node.hpp"
+#include "common/node_protocol/value_reader.hpp"
+#include "common/node_protocol/state_node.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"

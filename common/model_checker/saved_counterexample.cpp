@@ -1,6 +1,6 @@
 #include "common/model_checker/saved_counterexample.hpp"
 
-#include "common/bridge/reading.hpp"
+#include "common/node_protocol/value_reader.hpp"
 #include "common/cli/exploration.hpp"
 #include "common/formats/json.hpp"
 #include "common/cli/pictures.hpp"

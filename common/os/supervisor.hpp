@@ -5,7 +5,7 @@
 // end, in whatever way, the kernel tells the keeper, and the keeper ends them all.
 #pragma once
 
-#include "common/bridge/program.hpp"
+#include "common/node_protocol/program.hpp"
 
 #include <sys/types.h>
 

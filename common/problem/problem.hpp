@@ -1,8 +1,8 @@
 // A problem: what it is called, its parts, and how they are run.
 #pragma once
 
-#include "common/bridge/program.hpp"
-#include "common/bridge/types.hpp"
+#include "common/node_protocol/program.hpp"
+#include "common/node_protocol/protocol_types.hpp"
 #include "common/properties/efficiency.hpp"
 #include "common/properties/flaw.hpp"
 #include "common/properties/property.hpp"

@@ -1,7 +1,7 @@
 // Who plays in a run of a problem, what is judged, and what is recorded.
 #include "common/os/cpu_affinity.hpp"
-#include "common/bridge/process_node.hpp"
-#include "common/bridge/serve.hpp"
+#include "common/node_protocol/process_node.hpp"
+#include "common/node_protocol/serve.hpp"
 #include "common/core/assert.hpp"
 #include "common/problem/problem.hpp"
 

@@ -2,7 +2,7 @@
 // every language. common/starter_kits/README.md describes the form.
 #pragma once
 
-#include "common/bridge/types.hpp"
+#include "common/node_protocol/protocol_types.hpp"
 
 #include <cstddef>
 #include <functional>

@@ -1,6 +1,6 @@
 #include "common/starter_kits/kit.hpp"
 
-#include "common/bridge/program.hpp"
+#include "common/node_protocol/program.hpp"
 #include "common/formats/json.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"

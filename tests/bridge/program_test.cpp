@@ -1,5 +1,5 @@
 // Programs that do everything wrong. None of them takes us down or hangs us; each gets a sentence.
-#include "common/bridge/program.hpp"
+#include "common/node_protocol/program.hpp"
 
 #include "common/core/error.hpp"
 

@@ -1,5 +1,5 @@
 // Lines of JSON as a program may print them: every right one counts, and nothing of it is lost.
-#include "common/bridge/reading.hpp"
+#include "common/node_protocol/value_reader.hpp"
 
 #include <doctest/doctest.h>
 

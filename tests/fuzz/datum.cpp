@@ -1,6 +1,6 @@
 // Values of histories, in EDN or in JSON as the build says, and lines of programs.
 #include "common/formats/json_view.hpp"
-#include "common/bridge/reading.hpp"
+#include "common/node_protocol/value_reader.hpp"
 #include "common/formats/strict_json.hpp"
 #include "tests/fuzz/fuzz.hpp"
 

@@ -1,4 +1,4 @@
-#include "common/bridge/wire.hpp"
+#include "common/node_protocol/wire.hpp"
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"

@@ -2,7 +2,7 @@
 // is their specification.
 #pragma once
 
-#include "common/bridge/reading.hpp"
+#include "common/node_protocol/value_reader.hpp"
 #include "common/core/context.hpp"
 
 #include <cstdint>

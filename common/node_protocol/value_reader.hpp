@@ -3,7 +3,7 @@
 // right.
 #pragma once
 
-#include "common/bridge/types.hpp"
+#include "common/node_protocol/protocol_types.hpp"
 #include "common/core/any_value.hpp"
 #include "common/formats/json_view.hpp"
 

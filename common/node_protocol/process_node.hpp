@@ -4,8 +4,8 @@
 // may be in: see state_node.hpp.
 #pragma once
 
-#include "common/bridge/program.hpp"
-#include "common/bridge/wire.hpp"
+#include "common/node_protocol/program.hpp"
+#include "common/node_protocol/wire.hpp"
 #include "common/core/node.hpp"
 
 #include <memory>

@@ -1,4 +1,4 @@
-#include "common/bridge/reading.hpp"
+#include "common/node_protocol/value_reader.hpp"
 
 #include "common/core/error.hpp"
 #include "common/formats/strict_json.hpp"

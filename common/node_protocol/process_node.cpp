@@ -1,4 +1,4 @@
-#include "common/bridge/process_node.hpp"
+#include "common/node_protocol/process_node.hpp"
 
 #include "common/core/text.hpp"
 #include "common/trace/value_text.hpp"

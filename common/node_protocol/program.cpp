@@ -1,4 +1,4 @@
-#include "common/bridge/program.hpp"
+#include "common/node_protocol/program.hpp"
 
 #include "common/os/cpu_affinity.hpp"
 #include "common/os/process_tree.hpp"

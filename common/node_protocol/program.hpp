@@ -2,7 +2,7 @@
 // way; none of them takes us down or hangs us. See README.md, Limits.
 #pragma once
 
-#include "common/bridge/types.hpp"
+#include "common/node_protocol/protocol_types.hpp"
 #include "common/core/time.hpp"
 
 #include <chrono>

@@ -1,6 +1,6 @@
-#include "common/bridge/serve.hpp"
+#include "common/node_protocol/serve.hpp"
 
-#include "common/bridge/wire.hpp"
+#include "common/node_protocol/wire.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
 

@@ -1,6 +1,6 @@
-#include "common/bridge/state_node.hpp"
+#include "common/node_protocol/state_node.hpp"
 
-#include "common/bridge/state_words.hpp"
+#include "common/node_protocol/state_fields.hpp"
 #include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>

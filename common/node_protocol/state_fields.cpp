@@ -1,4 +1,4 @@
-#include "common/bridge/state_words.hpp"
+#include "common/node_protocol/state_fields.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,4 +1,4 @@
-#include "common/bridge/types.hpp"
+#include "common/node_protocol/protocol_types.hpp"
 
 #include "common/core/assert.hpp"
 #include "common/trace/value_text.hpp"

@@ -8,7 +8,7 @@
 // gone once more by processes that each live from a start to a crash (see confirm_way).
 #pragma once
 
-#include "common/bridge/process_node.hpp"
+#include "common/node_protocol/process_node.hpp"
 
 #include <cstdint>
 #include <deque>
