@@ -3,7 +3,7 @@
 #include "apps/dsys/problems.hpp"
 #include "common/interview/guide.hpp"
 #include "common/problem/scenario_text.hpp"
-#include "common/story/flaw_story.hpp"
+#include "common/narration/flaw_story.hpp"
 
 #include <cstdio>
 #include <exception>

@@ -1,7 +1,7 @@
 #include "common/cli/breakdown.hpp"
 
 #include "common/cli/pictures.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 
 #include <fmt/format.h>
 

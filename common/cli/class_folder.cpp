@@ -1,7 +1,7 @@
 #include "common/cli/class_folder.hpp"
 
 #include "common/starter_kits/kit.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"

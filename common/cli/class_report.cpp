@@ -1,7 +1,7 @@
 // A class's grades on the screen, and for spreadsheets and other tools.
 #include "common/cli/grade_class.hpp"
 #include "common/formats/json.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/text.hpp"
 
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #include "common/cli/grade_watch.hpp"
 #include "common/starter_kits/kit.hpp"
 #include "common/cli/progress.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/os/parallel_for.hpp"

@@ -3,7 +3,7 @@
 #include "common/os/process_tree.hpp"
 #include "common/os/worker_process.hpp"
 #include "common/starter_kits/kit.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/os/temporary_folder.hpp"
 #include "common/core/error.hpp"
 #include "common/os/search_path.hpp"

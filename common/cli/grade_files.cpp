@@ -1,6 +1,6 @@
 // A grade for other tools: our own JSON, JUnit's XML, and Gradescope's results.json.
 #include "common/cli/grade.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/text.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 
 #include "common/os/worker_process.hpp"
 #include "common/starter_kits/kit.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/error.hpp"
 #include "common/os/text_file.hpp"
 

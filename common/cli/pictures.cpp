@@ -1,7 +1,7 @@
 #include "common/cli/pictures.hpp"
 
 #include "common/cli/grade.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"

@@ -4,7 +4,7 @@
 #include "common/cli/interview.hpp"
 #include "common/formats/json.hpp"
 #include "common/cli/progress.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"
 #include "common/interview/cards.hpp"

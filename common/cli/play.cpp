@@ -1,8 +1,8 @@
 #include "common/cli/play.hpp"
 
-#include "common/cli/exploration.hpp"
+#include "common/narration/counterexample_printer.hpp"
 #include "common/cli/play_table.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"

@@ -1,7 +1,7 @@
 #include "common/cli/play_table.hpp"
 
-#include "common/cli/exploration.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/counterexample_printer.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/formats/statements.hpp"

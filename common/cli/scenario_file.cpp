@@ -4,7 +4,7 @@
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/scenario_text.hpp"
-#include "common/story/watch.hpp"
+#include "common/narration/watch.hpp"
 #include "common/study/grading.hpp"
 #include "common/os/text_file.hpp"
 

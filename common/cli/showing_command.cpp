@@ -1,10 +1,10 @@
 #include "common/cli/showing_command.hpp"
 
-#include "common/cli/exploration.hpp"
+#include "common/narration/counterexample_printer.hpp"
 #include "common/cli/pictures.hpp"
 #include "common/cli/play.hpp"
 #include "common/cli/progress.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/cli/run_words.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/cli/scenario_file.hpp"

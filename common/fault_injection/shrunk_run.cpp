@@ -1,6 +1,6 @@
 #include "common/fault_injection/shrunk_run.hpp"
 
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 #include "common/simulator/step_text.hpp"

@@ -1,7 +1,7 @@
 #include "common/interview/puzzle.hpp"
 
 #include "common/core/error.hpp"
-#include "common/story/flaw_story.hpp"
+#include "common/narration/flaw_story.hpp"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 #include "common/cli/progress.hpp"
-#include "common/cli/report.hpp"
-#include "common/cli/verdicts.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/narration/verdict_printer.hpp"
 #include "common/core/error.hpp"
 #include "common/live/telling.hpp"
 #include "common/live/verbs.hpp"

@@ -1,4 +1,4 @@
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/text.hpp"
 #include "common/live/systems.hpp"
 #include "common/live/verbs.hpp"

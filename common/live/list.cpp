@@ -1,4 +1,4 @@
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/live/telling.hpp"
 #include "common/live/verbs.hpp"
 

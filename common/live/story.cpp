@@ -1,6 +1,6 @@
 #include "common/live/story.hpp"
 
-#include "common/cli/story.hpp"
+#include "common/narration/story_printer.hpp"
 #include "common/core/text.hpp"
 
 #include <fmt/format.h>

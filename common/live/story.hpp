@@ -2,7 +2,7 @@
 // what has been told often since the last fault is counted, and no longer told.
 #pragma once
 
-#include "common/cli/lanes.hpp"
+#include "common/narration/lanes.hpp"
 
 #include <deque>
 #include <map>

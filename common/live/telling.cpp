@@ -1,6 +1,6 @@
 #include "common/live/telling.hpp"
 
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/live/story.hpp"
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "common/live/verbs.hpp"
 
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/live/offer.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 #include "common/model_checker/saved_counterexample.hpp"
 
 #include "common/node_protocol/value_reader.hpp"
-#include "common/cli/exploration.hpp"
+#include "common/narration/counterexample_printer.hpp"
 #include "common/formats/json.hpp"
 #include "common/cli/pictures.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"

@@ -1,6 +1,6 @@
 #include "common/os/worker_process.hpp"
 
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/error.hpp"
 #include "common/os/os.hpp"
 

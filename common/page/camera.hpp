@@ -3,7 +3,7 @@
 
 #include "common/page/film.hpp"
 #include "common/simulator/scenario.hpp"
-#include "common/story/phrases.hpp"
+#include "common/narration/phrases.hpp"
 
 #include <cstddef>
 #include <deque>

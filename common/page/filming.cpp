@@ -1,8 +1,8 @@
 #include "common/page/filming.hpp"
 
 #include "common/core/text.hpp"
-#include "common/story/book.hpp"
-#include "common/story/watch.hpp"
+#include "common/narration/stories_file.hpp"
+#include "common/narration/watch.hpp"
 
 #include <fmt/format.h>
 

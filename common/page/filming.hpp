@@ -5,7 +5,7 @@
 #include "common/page/film.hpp"
 #include "common/model_checker/game.hpp"
 #include "common/problem/problem.hpp"
-#include "common/story/flaw_story.hpp"
+#include "common/narration/flaw_story.hpp"
 
 #include <string>
 #include <vector>

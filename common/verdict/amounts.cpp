@@ -1,6 +1,6 @@
 // Counters, whose reads have what was added, at once or in the end; and a bank, whose transfers
 // move money and neither make nor lose any.
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/numbers.hpp"
 #include "common/history/tallies.hpp"
 #include "common/verdict/tally.hpp"

@@ -1,6 +1,6 @@
 // Sets, queues and ids by what went in and what came out. Where that is counted otherwise than by
 // Jepsen's checkers of the same names, the verdict says so.
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/verdict/tally.hpp"
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "common/verdict/drawing.hpp"
 
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/text.hpp"
 #include "common/verdict/words.hpp"
 

@@ -3,7 +3,7 @@
 // and sends at rising offsets, and polls past none. Offsets may have gaps, so that a skip shows
 // only in the end, when all are known. Cycles between transactions and committed offsets are not
 // judged.
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/verdict/tally.hpp"
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "common/verdict/pairing.hpp"
 
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/error.hpp"
 
 #include <fmt/format.h>

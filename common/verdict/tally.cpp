@@ -1,7 +1,7 @@
 #include "common/verdict/tally.hpp"
 
 #include "common/formats/json.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"
 

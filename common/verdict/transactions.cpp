@@ -1,6 +1,6 @@
 // Histories of transactions: the judge, and what it finds in words and as JSON.
 #include "common/formats/json.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/history/isolation.hpp"
 #include "common/verdict/levels.hpp"

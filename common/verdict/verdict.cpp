@@ -1,6 +1,6 @@
 // The verdict on a history of objects, for a reader and as JSON.
 #include "common/formats/json.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/history/missing_value.hpp"
 #include "common/verdict/objects.hpp"
 #include "common/verdict/words.hpp"

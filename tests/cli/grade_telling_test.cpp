@@ -1,5 +1,5 @@
 // What a grade tells: in its stories, and while it watches a folder.
-#include "common/cli/causal_past.hpp"
+#include "common/narration/causal_past.hpp"
 #include "tests/cli/program.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-#include "common/story/phrases.hpp"
+#include "common/narration/phrases.hpp"
 
 #include "common/core/error.hpp"
 

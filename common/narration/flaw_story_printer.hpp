@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/cli/names.hpp"
-#include "common/story/flaw_story.hpp"
+#include "common/narration/flaw_story.hpp"
 
 #include <string>
 

@@ -1,11 +1,11 @@
-#include "common/story/book.hpp"
+#include "common/narration/stories_file.hpp"
 
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/scenario_text.hpp"
-#include "common/story/answer.hpp"
+#include "common/narration/answer.hpp"
 
 #include <fmt/format.h>
 

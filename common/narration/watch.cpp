@@ -1,7 +1,7 @@
-#include "common/story/watch.hpp"
+#include "common/narration/watch.hpp"
 
 #include "common/core/error.hpp"
-#include "common/story/book.hpp"
+#include "common/narration/stories_file.hpp"
 
 #include <fmt/format.h>
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "common/problem/problem.hpp"
-#include "common/story/answer.hpp"
-#include "common/story/phrases.hpp"
+#include "common/narration/answer.hpp"
+#include "common/narration/phrases.hpp"
 
 #include <optional>
 #include <string>

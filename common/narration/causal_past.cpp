@@ -1,4 +1,4 @@
-#include "common/cli/causal_past.hpp"
+#include "common/narration/causal_past.hpp"
 
 #include <fmt/format.h>
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/formats/statements.hpp"
-#include "common/story/pattern.hpp"
+#include "common/narration/event_pattern.hpp"
 
 #include <optional>
 #include <string>

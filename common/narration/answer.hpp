@@ -6,7 +6,7 @@
 // problems/README.md has all kinds of holes.
 #pragma once
 
-#include "common/story/pattern.hpp"
+#include "common/narration/event_pattern.hpp"
 
 #include <cstdint>
 #include <map>

@@ -1,7 +1,7 @@
-#include "common/cli/flaw_story.hpp"
+#include "common/narration/flaw_story_printer.hpp"
 
-#include "common/cli/lanes.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/lanes.hpp"
+#include "common/narration/run_report.hpp"
 
 #include <fmt/format.h>
 

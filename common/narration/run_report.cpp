@@ -1,4 +1,4 @@
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"

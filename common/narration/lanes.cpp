@@ -1,6 +1,6 @@
-#include "common/cli/lanes.hpp"
+#include "common/narration/lanes.hpp"
 
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/text.hpp"
 #include "common/terminal/colors.hpp"
 #include "common/terminal/folding.hpp"

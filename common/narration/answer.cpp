@@ -1,8 +1,8 @@
-#include "common/story/answer.hpp"
+#include "common/narration/answer.hpp"
 
 #include "common/core/error.hpp"
 #include "common/formats/statements.hpp"
-#include "common/story/phrases.hpp"
+#include "common/narration/phrases.hpp"
 
 #include <fmt/format.h>
 

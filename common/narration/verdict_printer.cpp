@@ -1,6 +1,6 @@
-#include "common/cli/verdicts.hpp"
+#include "common/narration/verdict_printer.hpp"
 
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

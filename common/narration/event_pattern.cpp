@@ -1,4 +1,4 @@
-#include "common/story/pattern.hpp"
+#include "common/narration/event_pattern.hpp"
 
 #include "common/formats/json_view.hpp"
 #include "common/core/error.hpp"

@@ -1,7 +1,7 @@
 // The story of a run: its notes and faults, each with time, node and sentence.
 #pragma once
 
-#include "common/cli/lanes.hpp"
+#include "common/narration/lanes.hpp"
 
 #include <cstddef>
 #include <optional>

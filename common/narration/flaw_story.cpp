@@ -1,9 +1,9 @@
-#include "common/story/flaw_story.hpp"
+#include "common/narration/flaw_story.hpp"
 
 #include "common/problem/scenario_text.hpp"
-#include "common/story/answer.hpp"
-#include "common/story/book.hpp"
-#include "common/story/watch.hpp"
+#include "common/narration/answer.hpp"
+#include "common/narration/stories_file.hpp"
+#include "common/narration/watch.hpp"
 
 #include <fmt/format.h>
 

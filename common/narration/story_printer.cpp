@@ -1,6 +1,6 @@
-#include "common/cli/story.hpp"
+#include "common/narration/story_printer.hpp"
 
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
-#include "common/cli/exploration.hpp"
+#include "common/narration/counterexample_printer.hpp"
 
 #include "common/formats/json.hpp"
-#include "common/cli/report.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"

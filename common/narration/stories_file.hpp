@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/problem/problem.hpp"
-#include "common/story/phrases.hpp"
+#include "common/narration/phrases.hpp"
 
 #include <cstddef>
 #include <cstdint>
