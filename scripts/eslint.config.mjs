@@ -6,7 +6,7 @@ export default [
   js.configs.recommended,
   { languageOptions: { ecmaVersion: 2022, globals: globals.nodeBuiltin } },
   // The scripts of a page share their names; its tests hand functions to the browser.
-  { files: ["common/page/*.js"], languageOptions: { sourceType: "script", globals: globals.browser } },
+  { files: ["common/visualizer/*.js"], languageOptions: { sourceType: "script", globals: globals.browser } },
   { files: ["tests/page/*.mjs"], languageOptions: { globals: globals.browser } },
   // Handlers are empty until a learner fills them, and all that they may need is imported.
   { files: ["**/node.mjs"], rules: { "no-empty": "off", "no-unused-vars": "off" } },

@@ -6,8 +6,8 @@
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/text.hpp"
-#include "common/page/filming.hpp"
-#include "common/page/forms.hpp"
+#include "common/visualizer/record_run.hpp"
+#include "common/visualizer/export.hpp"
 
 #include <fmt/format.h>
 

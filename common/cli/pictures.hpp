@@ -3,7 +3,7 @@
 
 #include "common/cli/parsing.hpp"
 #include "common/cli/verbs.hpp"
-#include "common/page/film.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <optional>
 #include <string>

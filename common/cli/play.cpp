@@ -6,8 +6,8 @@
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
-#include "common/page/forms.hpp"
-#include "common/page/server.hpp"
+#include "common/visualizer/export.hpp"
+#include "common/visualizer/play_server.hpp"
 #include "common/terminal/colors.hpp"
 #include "common/os/signals.hpp"
 

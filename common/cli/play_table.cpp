@@ -6,7 +6,7 @@
 #include "common/core/error.hpp"
 #include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/page/holdings.hpp"
+#include "common/visualizer/node_states.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/cli/play.hpp"
-#include "common/page/play.hpp"
+#include "common/visualizer/play.hpp"
 
 #include <string>
 #include <string_view>

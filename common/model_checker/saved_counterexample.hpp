@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/cli/verbs.hpp"
-#include "common/page/film.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <optional>
 #include <string>

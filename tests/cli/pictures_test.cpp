@@ -25,8 +25,8 @@ Json album_written_by(const std::string& words) {
 
 TEST_CASE("picture: the README's is what the program draws today") {
   const Ran ran = run_shell("dsys lock break no-fencing --svg it.svg >said; cat it.svg");
-  INFO("dsys lock break no-fencing --svg common/page/picture.svg draws it anew");
-  CHECK(ran.out == read_file(std::string(source_folder) + "/common/page/picture.svg"));
+  INFO("dsys lock break no-fencing --svg common/visualizer/picture.svg draws it anew");
+  CHECK(ran.out == read_file(std::string(source_folder) + "/common/visualizer/picture.svg"));
 }
 
 TEST_CASE("picture: the demo names the page and the game") {

@@ -1,8 +1,8 @@
 // Makes runs again before a camera, and chooses what their stories tell.
 #pragma once
 
-#include "common/page/camera.hpp"
-#include "common/page/film.hpp"
+#include "common/visualizer/recorder.hpp"
+#include "common/visualizer/recording.hpp"
 #include "common/model_checker/game.hpp"
 #include "common/problem/problem.hpp"
 #include "common/narration/flaw_story.hpp"

@@ -2,7 +2,7 @@
 // are counted in rows, from 0; what has no row of its own stands between two.
 #pragma once
 
-#include "common/page/film.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <cstddef>
 #include <cstdint>

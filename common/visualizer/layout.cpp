@@ -1,4 +1,4 @@
-#include "common/page/layout.hpp"
+#include "common/visualizer/layout.hpp"
 
 #include <fmt/format.h>
 

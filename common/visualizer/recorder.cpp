@@ -1,4 +1,4 @@
-#include "common/page/camera.hpp"
+#include "common/visualizer/recorder.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 // A still as a picture for a slide: lanes on the left, the story on the right. It has attributes
 // and no style sheet, which programs for slides do not all read.
 #include "common/core/text.hpp"
-#include "common/page/forms.hpp"
-#include "common/page/labels.hpp"
+#include "common/visualizer/export.hpp"
+#include "common/visualizer/labels.hpp"
 
 #include <fmt/format.h>
 

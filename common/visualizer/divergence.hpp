@@ -1,7 +1,7 @@
 // Where and how the nodes of one game do otherwise than those of another.
 #pragma once
 
-#include "common/page/film.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "common/page/labels.hpp"
+#include "common/visualizer/labels.hpp"
 
 #include <algorithm>
 #include <cmath>

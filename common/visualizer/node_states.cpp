@@ -1,4 +1,4 @@
-#include "common/page/holdings.hpp"
+#include "common/visualizer/node_states.hpp"
 
 #include "common/formats/statements.hpp"
 

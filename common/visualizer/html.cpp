@@ -2,7 +2,7 @@
 // page.js names their parts in the same order.
 #include "common/core/embedded.hpp"
 #include "common/core/text.hpp"
-#include "common/page/forms.hpp"
+#include "common/visualizer/export.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "common/page/server.hpp"
+#include "common/visualizer/play_server.hpp"
 
 #include "common/core/error.hpp"
 #include "common/os/os.hpp"

@@ -1,7 +1,7 @@
 // A still as text for other tools to draw: Mermaid and ShiViz.
 #include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
-#include "common/page/forms.hpp"
+#include "common/visualizer/export.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "common/page/parting.hpp"
+#include "common/visualizer/divergence.hpp"
 
 #include "common/formats/statements.hpp"
 

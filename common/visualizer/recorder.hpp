@@ -1,7 +1,7 @@
 // Records a film: the events as an observer, and the nodes' fields from within their seats.
 #pragma once
 
-#include "common/page/film.hpp"
+#include "common/visualizer/recording.hpp"
 #include "common/simulator/scenario.hpp"
 #include "common/narration/phrases.hpp"
 

@@ -1,7 +1,7 @@
 // What the nodes hold at the end of a film, for a terminal.
 #pragma once
 
-#include "common/page/film.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <string>
 #include <vector>

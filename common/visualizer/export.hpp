@@ -1,8 +1,8 @@
 // The forms in which a film leaves the program. In each, whatever a program has said stays text.
 #pragma once
 
-#include "common/page/film.hpp"
-#include "common/page/layout.hpp"
+#include "common/visualizer/recording.hpp"
+#include "common/visualizer/layout.hpp"
 
 #include <string>
 #include <string_view>

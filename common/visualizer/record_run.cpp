@@ -1,4 +1,4 @@
-#include "common/page/filming.hpp"
+#include "common/visualizer/record_run.hpp"
 
 #include "common/core/text.hpp"
 #include "common/narration/stories_file.hpp"
