@@ -5,7 +5,7 @@
 #include "common/cli/pictures.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
-#include "common/cli/scenario_file.hpp"
+#include "common/problem/scenario_file.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"

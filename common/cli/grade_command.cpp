@@ -1,9 +1,9 @@
 #include "common/cli/grade_command.hpp"
 
-#include "common/cli/grade_class.hpp"
+#include "common/grading/classroom/grade_class.hpp"
 #include "common/cli/pictures.hpp"
 #include "common/cli/run_words.hpp"
-#include "common/cli/scenario_file.hpp"
+#include "common/problem/scenario_file.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"

@@ -1,6 +1,6 @@
 #include "common/cli/pictures.hpp"
 
-#include "common/cli/grade.hpp"
+#include "common/grading/grade.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"

@@ -7,7 +7,7 @@
 #include "common/narration/run_report.hpp"
 #include "common/cli/run_words.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
-#include "common/cli/scenario_file.hpp"
+#include "common/problem/scenario_file.hpp"
 #include "common/core/error.hpp"
 #include "common/terminal/paging.hpp"
 

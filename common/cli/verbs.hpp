@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/cli/names.hpp"
-#include "common/study/grading.hpp"
+#include "common/grading/scoring.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -11,7 +11,7 @@
 #include "common/core/embedded.hpp"
 #include "common/model_checker/exploration.hpp"
 #include "common/model_checker/outcome.hpp"
-#include "common/study/rubric.hpp"
+#include "common/problem/rubric.hpp"
 #include "common/trace/trace.hpp"
 
 #include <cstddef>

@@ -4,7 +4,7 @@
 #include "common/core/numbers.hpp"
 #include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/study/grading.hpp"
+#include "common/grading/scoring.hpp"
 #include "common/trace/notation.hpp"
 
 #include <fmt/format.h>

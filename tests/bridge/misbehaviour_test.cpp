@@ -2,7 +2,7 @@
 // says what was wrong, and a grade says so too.
 #include "problems/raft/parts.hpp"
 
-#include "common/cli/grade.hpp"
+#include "common/grading/grade.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
-#include "common/cli/scenario_file.hpp"
+#include "common/problem/scenario_file.hpp"
 #include "apps/dsys/problems.hpp"
-#include "common/cli/grade.hpp"
+#include "common/grading/grade.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/rubric_text.hpp"
 #include "common/problem/scenario_text.hpp"

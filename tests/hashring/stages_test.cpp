@@ -1,7 +1,7 @@
 // A learner who has come to a stage, and left what is behind it as it was, has all points so far.
 #include "problems/hashring/parts.hpp"
 
-#include "common/study/grading.hpp"
+#include "common/grading/scoring.hpp"
 #include "tests/problem/standard.hpp"
 #include "tests/sanitized.hpp"
 

@@ -2,9 +2,9 @@
 // come to. The tables in tests/NAME/README.md are made here: DSYS_UPDATE_GOLDEN=1 writes them.
 #include "tests/problem/graded.hpp"
 
-#include "common/cli/grade.hpp"
+#include "common/grading/grade.hpp"
 #include "common/fault_injection/shrunk_run.hpp"
-#include "common/study/grading.hpp"
+#include "common/grading/scoring.hpp"
 #include "tests/paths.hpp"
 #include "tests/problem/written.hpp"
 

@@ -2,7 +2,7 @@
 // of moments.txt, and scripts/moments what the words mean.
 #include "common/formats/statements.hpp"
 #include "common/simulator/script.hpp"
-#include "common/study/grading.hpp"
+#include "common/grading/scoring.hpp"
 #include "common/os/text_file.hpp"
 #include "common/trace/value_text.hpp"
 #include "tests/paths.hpp"

@@ -4,7 +4,7 @@
 
 #include "common/properties/run.hpp"
 #include "common/problem/problem.hpp"
-#include "common/study/rubric.hpp"
+#include "common/problem/rubric.hpp"
 
 #include <cstdint>
 #include <set>

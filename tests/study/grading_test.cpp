@@ -1,5 +1,5 @@
 // How runs become points, with runs that are made up: no problem, no program.
-#include "common/study/grading.hpp"
+#include "common/grading/scoring.hpp"
 
 #include <doctest/doctest.h>
 

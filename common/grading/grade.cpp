@@ -1,6 +1,6 @@
-#include "common/cli/grade.hpp"
+#include "common/grading/grade.hpp"
 
-#include "common/cli/grade_watch.hpp"
+#include "common/grading/watch.hpp"
 #include "common/starter_kits/kit.hpp"
 #include "common/cli/progress.hpp"
 #include "common/narration/run_report.hpp"

@@ -1,4 +1,4 @@
-#include "common/cli/grade_class.hpp"
+#include "common/grading/classroom/grade_class.hpp"
 
 #include "common/os/process_tree.hpp"
 #include "common/os/worker_process.hpp"

@@ -4,7 +4,7 @@
 
 #include "common/fault_injection/fault_sweep.hpp"
 #include "common/properties/run.hpp"
-#include "common/study/rubric.hpp"
+#include "common/problem/rubric.hpp"
 
 #include <cstdint>
 #include <functional>

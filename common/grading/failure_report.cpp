@@ -2,7 +2,7 @@
 // hint, where to read, and how to see it again.
 #include "common/narration/causal_past.hpp"
 #include "common/narration/counterexample_printer.hpp"
-#include "common/cli/grade.hpp"
+#include "common/grading/grade.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/os/temporary_folder.hpp"
 #include "common/os/shell_quoting.hpp"

@@ -1,4 +1,4 @@
-#include "common/study/demand.hpp"
+#include "common/grading/run_plan.hpp"
 
 #include "common/fault_injection/fault_pairs.hpp"
 

@@ -1,8 +1,8 @@
 // `grade` of a whole class: each student's program in a copy and a sandbox of its own.
 #pragma once
 
-#include "common/cli/class_folder.hpp"
-#include "common/cli/grade.hpp"
+#include "common/grading/classroom/class_folder.hpp"
+#include "common/grading/grade.hpp"
 #include "common/os/sandbox.hpp"
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // A class's grades on the screen, and for spreadsheets and other tools.
-#include "common/cli/grade_class.hpp"
+#include "common/grading/classroom/grade_class.hpp"
 #include "common/formats/json.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/core/text.hpp"

@@ -1,5 +1,5 @@
 // A grade for other tools: our own JSON, JUnit's XML, and Gradescope's results.json.
-#include "common/cli/grade.hpp"
+#include "common/grading/grade.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/core/text.hpp"
 

@@ -4,7 +4,7 @@
 #include "common/cli/pictures.hpp"
 #include "common/fault_injection/shrunk_run.hpp"
 #include "common/cli/verbs.hpp"
-#include "common/study/grading.hpp"
+#include "common/grading/scoring.hpp"
 
 #include <cstdint>
 #include <map>

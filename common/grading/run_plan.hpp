@@ -1,7 +1,7 @@
 // All that a grade asks for: which runs it makes, and which check pays for what breaks in them.
 #pragma once
 
-#include "common/study/grading.hpp"
+#include "common/grading/scoring.hpp"
 
 #include <functional>
 #include <string_view>

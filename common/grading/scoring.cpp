@@ -1,8 +1,8 @@
-#include "common/study/grading.hpp"
+#include "common/grading/scoring.hpp"
 
 #include "common/core/assert.hpp"
 #include "common/os/parallel_for.hpp"
-#include "common/study/demand.hpp"
+#include "common/grading/run_plan.hpp"
 
 #include <algorithm>
 #include <atomic>

@@ -1,4 +1,4 @@
-#include "common/cli/grade_watch.hpp"
+#include "common/grading/watch.hpp"
 
 #include "common/os/worker_process.hpp"
 #include "common/starter_kits/kit.hpp"

@@ -1,11 +1,11 @@
-#include "common/cli/scenario_file.hpp"
+#include "common/problem/scenario_file.hpp"
 
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/scenario_text.hpp"
 #include "common/narration/watch.hpp"
-#include "common/study/grading.hpp"
+#include "common/grading/scoring.hpp"
 #include "common/os/text_file.hpp"
 
 #include <fmt/format.h>
