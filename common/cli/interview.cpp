@@ -1,13 +1,13 @@
 #include "common/cli/interview.hpp"
 
 #include "common/formats/json.hpp"
-#include "common/cli/progress.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/os/temporary_folder.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"
-#include "common/interview/feedback.hpp"
-#include "common/interview/interviewer.hpp"
-#include "common/interview/sheet.hpp"
+#include "common/study/interview/feedback.hpp"
+#include "common/study/interview/interviewer.hpp"
+#include "common/study/interview/sheet.hpp"
 #include "common/terminal/paging.hpp"
 #include "common/os/text_file.hpp"
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "common/cli/names.hpp"
-#include "common/interview/plan.hpp"
-#include "common/interview/rules.hpp"
+#include "common/study/interview/plan.hpp"
+#include "common/study/interview/rules.hpp"
 
 #include <optional>
 #include <string>

@@ -1,14 +1,14 @@
 // `dsys plan`, and the cards of `dsys quiz --anki`: what a learner takes away from the screen.
-#include "common/interview/plan.hpp"
+#include "common/study/interview/plan.hpp"
 
 #include "common/cli/interview.hpp"
 #include "common/formats/json.hpp"
-#include "common/cli/progress.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"
-#include "common/interview/cards.hpp"
-#include "common/interview/voice.hpp"
+#include "common/study/interview/anki_cards.hpp"
+#include "common/study/interview/voice.hpp"
 #include "common/os/text_file.hpp"
 
 #include <fmt/format.h>

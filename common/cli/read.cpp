@@ -1,6 +1,6 @@
 #include "common/cli/read.hpp"
 
-#include "common/cli/progress.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"

@@ -3,7 +3,7 @@
 #include "common/narration/counterexample_printer.hpp"
 #include "common/cli/pictures.hpp"
 #include "common/cli/play.hpp"
-#include "common/cli/progress.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/cli/run_words.hpp"
 #include "common/model_checker/saved_counterexample.hpp"

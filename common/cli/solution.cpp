@@ -2,7 +2,7 @@
 
 #include "common/starter_kits/handlers.hpp"
 #include "common/starter_kits/kit.hpp"
-#include "common/cli/progress.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/starter_kits/source_functions.hpp"
 #include "common/core/embedded.hpp"

@@ -1,13 +1,13 @@
 #include "common/cli/study_command.hpp"
 
 #include "common/cli/interview.hpp"
-#include "common/cli/progress.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/cli/read.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/interview/course.hpp"
-#include "common/interview/texts.hpp"
+#include "common/study/interview/course.hpp"
+#include "common/study/interview/texts.hpp"
 #include "common/terminal/paging.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 
 #include "common/grading/watch.hpp"
 #include "common/starter_kits/kit.hpp"
-#include "common/cli/progress.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"

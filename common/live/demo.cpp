@@ -1,4 +1,4 @@
-#include "common/cli/progress.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/narration/verdict_printer.hpp"
 #include "common/live/telling.hpp"

@@ -1,8 +1,8 @@
 // The interview as it is played: by scripts, through pipes, and at a terminal.
 #include "apps/dsys/problems.hpp"
 #include "common/core/text.hpp"
-#include "common/interview/guide.hpp"
-#include "common/interview/puzzle.hpp"
+#include "common/study/interview/guide.hpp"
+#include "common/study/interview/puzzle.hpp"
 #include "tests/cli/program.hpp"
 
 #include <doctest/doctest.h>

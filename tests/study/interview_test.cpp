@@ -1,8 +1,8 @@
 // What an interview.txt must be, how long a reading may be, and a candidate at the keyboard.
 #include "apps/dsys/problems.hpp"
 #include "common/core/error.hpp"
-#include "common/interview/candidate.hpp"
-#include "common/interview/guide.hpp"
+#include "common/study/interview/candidate.hpp"
+#include "common/study/interview/guide.hpp"
 
 #include <doctest/doctest.h>
 #include <unistd.h>

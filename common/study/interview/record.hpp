@@ -1,7 +1,7 @@
 // What the interviewer writes down, and what that is worth.
 #pragma once
 
-#include "common/interview/guide.hpp"
+#include "common/study/interview/guide.hpp"
 #include "common/study/progress.hpp"
 
 #include <cstdint>

@@ -1,10 +1,10 @@
 // The interviewer: asks, listens, asks for what was left out, and writes it down.
 #pragma once
 
-#include "common/interview/candidate.hpp"
-#include "common/interview/guide.hpp"
-#include "common/interview/record.hpp"
-#include "common/interview/voice.hpp"
+#include "common/study/interview/candidate.hpp"
+#include "common/study/interview/guide.hpp"
+#include "common/study/interview/record.hpp"
+#include "common/study/interview/voice.hpp"
 #include "common/study/progress.hpp"
 
 #include <functional>

@@ -1,7 +1,7 @@
-#include "common/interview/sheet.hpp"
+#include "common/study/interview/sheet.hpp"
 
 #include "common/formats/statements.hpp"
-#include "common/interview/puzzle.hpp"
+#include "common/study/interview/puzzle.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 // The trace of a wrong system, as the candidate gets it: numbered steps, none of them marked.
 #pragma once
 
-#include "common/interview/guide.hpp"
-#include "common/interview/voice.hpp"
+#include "common/study/interview/guide.hpp"
+#include "common/study/interview/voice.hpp"
 
 #include <cstddef>
 #include <string>

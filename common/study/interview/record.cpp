@@ -1,4 +1,4 @@
-#include "common/interview/record.hpp"
+#include "common/study/interview/record.hpp"
 
 namespace dsys::interview {
 

@@ -1,7 +1,7 @@
-#include "common/interview/plan.hpp"
+#include "common/study/interview/plan.hpp"
 
-#include "common/interview/course.hpp"
-#include "common/interview/record.hpp"
+#include "common/study/interview/course.hpp"
+#include "common/study/interview/record.hpp"
 #include "common/study/quiz.hpp"
 #include "common/terminal/markdown_sections.hpp"
 

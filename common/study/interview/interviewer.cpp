@@ -1,8 +1,8 @@
-#include "common/interview/interviewer.hpp"
+#include "common/study/interview/interviewer.hpp"
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
-#include "common/interview/puzzle.hpp"
+#include "common/study/interview/puzzle.hpp"
 #include "common/study/quiz.hpp"
 
 #include <fmt/format.h>

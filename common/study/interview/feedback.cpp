@@ -1,6 +1,6 @@
-#include "common/interview/feedback.hpp"
+#include "common/study/interview/feedback.hpp"
 
-#include "common/interview/course.hpp"
+#include "common/study/interview/course.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "common/interview/voice.hpp"
+#include "common/study/interview/voice.hpp"
 
 #include "common/core/text.hpp"
 

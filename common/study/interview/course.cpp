@@ -1,6 +1,6 @@
-#include "common/interview/course.hpp"
+#include "common/study/interview/course.hpp"
 
-#include "common/interview/rules.hpp"
+#include "common/study/interview/rules.hpp"
 
 #include <fmt/format.h>
 

@@ -2,9 +2,9 @@
 // held.
 #pragma once
 
-#include "common/interview/guide.hpp"
-#include "common/interview/record.hpp"
-#include "common/interview/voice.hpp"
+#include "common/study/interview/guide.hpp"
+#include "common/study/interview/record.hpp"
+#include "common/study/interview/voice.hpp"
 
 #include <string_view>
 

@@ -1,7 +1,7 @@
 // A person at a terminal, and the real clock.
 #include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
-#include "common/interview/candidate.hpp"
+#include "common/study/interview/candidate.hpp"
 #include "common/os/signals.hpp"
 #include "common/study/quiz.hpp"
 

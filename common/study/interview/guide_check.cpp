@@ -2,8 +2,8 @@
 #include "common/core/error.hpp"
 #include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
-#include "common/interview/guide.hpp"
-#include "common/interview/puzzle.hpp"
+#include "common/study/interview/guide.hpp"
+#include "common/study/interview/puzzle.hpp"
 
 #include <fmt/format.h>
 

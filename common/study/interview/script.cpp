@@ -3,8 +3,8 @@
 #include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/interview/candidate.hpp"
-#include "common/interview/guide.hpp"
+#include "common/study/interview/candidate.hpp"
+#include "common/study/interview/guide.hpp"
 #include "common/study/quiz.hpp"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // What the interviewer has in hand: a problem's interview.txt. problems/README.md has its form.
 #pragma once
 
-#include "common/interview/rules.hpp"
+#include "common/study/interview/rules.hpp"
 #include "common/problem/problem.hpp"
 
 #include <cstddef>

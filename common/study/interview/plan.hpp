@@ -5,7 +5,7 @@
 // weakest problem, else about one that the plan has prepared.
 #pragma once
 
-#include "common/interview/guide.hpp"
+#include "common/study/interview/guide.hpp"
 #include "common/study/progress.hpp"
 
 #include <string>

@@ -1,8 +1,8 @@
 // What the interviewer says in the end: the score, how it sounded, and three things to do next.
 #pragma once
 
-#include "common/interview/record.hpp"
-#include "common/interview/voice.hpp"
+#include "common/study/interview/record.hpp"
+#include "common/study/interview/voice.hpp"
 #include "common/study/progress.hpp"
 
 #include <optional>

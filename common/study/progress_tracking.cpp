@@ -1,10 +1,10 @@
-#include "common/cli/progress.hpp"
+#include "common/study/progress_tracking.hpp"
 
 #include "common/narration/run_report.hpp"
 #include "common/cli/verbs.hpp"
 #include "common/core/text.hpp"
-#include "common/interview/course.hpp"
-#include "common/interview/guide.hpp"
+#include "common/study/interview/course.hpp"
+#include "common/study/interview/guide.hpp"
 #include "common/study/quiz.hpp"
 #include "common/terminal/markdown_sections.hpp"
 

@@ -3,7 +3,7 @@
 // so a second import keeps what has been learned.
 #pragma once
 
-#include "common/interview/guide.hpp"
+#include "common/study/interview/guide.hpp"
 
 #include <string>
 #include <string_view>

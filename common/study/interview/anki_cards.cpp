@@ -1,4 +1,4 @@
-#include "common/interview/cards.hpp"
+#include "common/study/interview/anki_cards.hpp"
 
 #include "common/formats/statements.hpp"
 #include "common/core/text.hpp"

@@ -1,4 +1,4 @@
-#include "common/interview/puzzle.hpp"
+#include "common/study/interview/puzzle.hpp"
 
 #include "common/core/error.hpp"
 #include "common/narration/flaw_story.hpp"

@@ -1,4 +1,4 @@
-#include "common/interview/guide.hpp"
+#include "common/study/interview/guide.hpp"
 
 #include "common/core/error.hpp"
 #include "common/formats/statements.hpp"
