@@ -116,7 +116,7 @@ int check_problem(const Problem& problem, const CheckOptions& options, Terminal&
 // What a problem has: scenarios, flaws, properties.
 int list_problem(const Problem& problem, bool json, Terminal& terminal);
 
-// The verbs of one problem on its real system; common/live has them.
+// The verbs of one problem on its real system; common/engines has them.
 class LiveVerbs {
  public:
   LiveVerbs() = default;

@@ -1,9 +1,9 @@
 // What all engines stand on, without a server.
 #include "common/core/error.hpp"
-#include "common/live/etcd.hpp"
+#include "common/engines/etcd.hpp"
 #include "common/net/bytes.hpp"
 #include "common/net/http.hpp"
-#include "common/net/site.hpp"
+#include "common/net/run_resources.hpp"
 
 #include <doctest/doctest.h>
 

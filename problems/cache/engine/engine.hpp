@@ -1,7 +1,7 @@
 // The cache on a real Redis.
 #pragma once
 
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 
 namespace dsys::cache {
 

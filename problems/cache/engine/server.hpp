@@ -1,7 +1,7 @@
 // The Redis behind one cache: a process of our own, or some keys in the user's.
 #pragma once
 
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 #include "problems/cache/engine/scripts.hpp"
 
 #include <optional>

@@ -1,7 +1,7 @@
 // The lock on a real etcd.
 #pragma once
 
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 
 namespace dsys::lock {
 

@@ -2,7 +2,7 @@
 // nothing is decided here.
 #pragma once
 
-#include "common/live/etcd.hpp"
+#include "common/engines/etcd.hpp"
 #include "problems/lock/messages.hpp"
 
 #include <optional>

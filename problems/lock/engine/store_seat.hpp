@@ -4,7 +4,7 @@
 // own the lock before they have heard that the key in front of its own has gone.
 #pragma once
 
-#include "common/live/etcd.hpp"
+#include "common/engines/etcd.hpp"
 #include "problems/lock/engine/witness.hpp"
 
 #include <list>

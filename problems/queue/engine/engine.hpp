@@ -1,7 +1,7 @@
 // The queue's producers and consumers on a real Kafka.
 #pragma once
 
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 
 namespace dsys::queue {
 

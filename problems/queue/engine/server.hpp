@@ -1,7 +1,7 @@
 // A Kafka of our own: one process that is broker and controller (KRaft).
 #pragma once
 
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 #include "problems/queue/engine/wire.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The service framework with a real etcd as its registry.
 #pragma once
 
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 
 namespace dsys::service {
 

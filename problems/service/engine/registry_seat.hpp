@@ -4,7 +4,7 @@
 #pragma once
 
 #include "common/core/dispatch.hpp"
-#include "common/live/etcd.hpp"
+#include "common/engines/etcd.hpp"
 #include "problems/service/messages.hpp"
 
 #include <cstdint>

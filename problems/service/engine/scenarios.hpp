@@ -1,7 +1,7 @@
 // Scenarios for a registry whose leases last seconds, and which forgets nothing in a crash.
 #pragma once
 
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 
 #include <vector>
 

@@ -2,7 +2,7 @@
 // the value, so a list is a range of keys, and the registry's revisions are etcd's.
 #pragma once
 
-#include "common/live/etcd.hpp"
+#include "common/engines/etcd.hpp"
 #include "problems/service/messages.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The lock on a real ZooKeeper.
 #pragma once
 
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 
 namespace dsys::zklock {
 

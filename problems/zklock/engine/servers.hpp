@@ -4,7 +4,7 @@
 // Where there are fewer servers, several seats lead to the same.
 #pragma once
 
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 #include "problems/zklock/engine/wire.hpp"
 
 #include <memory>

@@ -1,4 +1,4 @@
-#include "common/live/offer.hpp"
+#include "common/engines/catalog.hpp"
 
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"

@@ -1,7 +1,7 @@
 // Runs one scenario once, in real time, on the real system.
 #pragma once
 
-#include "common/live/offer.hpp"
+#include "common/engines/catalog.hpp"
 
 #include <functional>
 #include <string>

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "common/formats/json_view.hpp"
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 #include "common/net/http.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
-#include "common/live/verbs.hpp"
+#include "apps/dsys/engine_commands/engine_commands.hpp"
 
 #include "common/narration/run_report.hpp"
-#include "common/live/offer.hpp"
+#include "common/engines/catalog.hpp"
 
 #include <algorithm>
 #include <csignal>

@@ -2,8 +2,8 @@
 #include "common/narration/run_report.hpp"
 #include "common/narration/verdict_printer.hpp"
 #include "common/core/error.hpp"
-#include "common/live/telling.hpp"
-#include "common/live/verbs.hpp"
+#include "apps/dsys/engine_commands/run_printer.hpp"
+#include "apps/dsys/engine_commands/engine_commands.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
-#include "common/live/run.hpp"
+#include "common/engines/run.hpp"
 
 #include "common/core/error.hpp"
-#include "common/live/reach.hpp"
+#include "common/engines/supported_faults.hpp"
 #include "common/net/http.hpp"
 
 #include <fmt/format.h>

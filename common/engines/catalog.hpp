@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/cli/verbs.hpp"
-#include "common/live/engine.hpp"
+#include "common/engines/engine.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,4 +1,4 @@
-#include "common/live/etcd.hpp"
+#include "common/engines/etcd.hpp"
 
 #include "common/core/text.hpp"
 

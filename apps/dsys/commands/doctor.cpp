@@ -1,8 +1,8 @@
 #include "common/narration/run_report.hpp"
 #include "common/core/text.hpp"
-#include "common/live/systems.hpp"
-#include "common/live/verbs.hpp"
-#include "common/net/site.hpp"
+#include "common/engines/systems.hpp"
+#include "apps/dsys/engine_commands/engine_commands.hpp"
+#include "common/net/run_resources.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "common/net/site.hpp"
+#include "common/net/run_resources.hpp"
 
 #include <fmt/format.h>
 

@@ -5,8 +5,8 @@
 // So is the network between the seats: it has the scenario's delays, and can be split.
 #pragma once
 
-#include "common/live/systems.hpp"
-#include "common/net/site.hpp"
+#include "common/engines/systems.hpp"
+#include "common/net/run_resources.hpp"
 #include "common/problem/problem.hpp"
 
 #include <memory>

@@ -1,6 +1,6 @@
 #include "common/narration/run_report.hpp"
-#include "common/live/telling.hpp"
-#include "common/live/verbs.hpp"
+#include "apps/dsys/engine_commands/run_printer.hpp"
+#include "apps/dsys/engine_commands/engine_commands.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

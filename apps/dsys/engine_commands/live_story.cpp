@@ -1,4 +1,4 @@
-#include "common/live/story.hpp"
+#include "apps/dsys/engine_commands/live_story.hpp"
 
 #include "common/narration/story_printer.hpp"
 #include "common/core/text.hpp"

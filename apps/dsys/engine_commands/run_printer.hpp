@@ -1,7 +1,7 @@
 // A run on the screen, line by line as it happens: what `demo` and `break` share.
 #pragma once
 
-#include "common/live/run.hpp"
+#include "common/engines/run.hpp"
 
 #include <functional>
 #include <string>

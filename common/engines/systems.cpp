@@ -1,4 +1,4 @@
-#include "common/live/systems.hpp"
+#include "common/engines/systems.hpp"
 
 #include "common/core/error.hpp"
 #include "common/os/search_path.hpp"

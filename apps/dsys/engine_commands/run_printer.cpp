@@ -1,7 +1,7 @@
-#include "common/live/telling.hpp"
+#include "apps/dsys/engine_commands/run_printer.hpp"
 
 #include "common/narration/run_report.hpp"
-#include "common/live/story.hpp"
+#include "apps/dsys/engine_commands/live_story.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "common/live/reach.hpp"
+#include "common/engines/supported_faults.hpp"
 
 #include "common/core/error.hpp"
 
