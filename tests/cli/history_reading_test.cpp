@@ -1,6 +1,6 @@
 // How `dsys history` reads: forms of files, times, processes, keys, and sizes.
 #include "common/core/random.hpp"
-#include "common/verdict/judge.hpp"
+#include "common/history/checker.hpp"
 #include "tests/cli/histories.hpp"
 
 #include <doctest/doctest.h>

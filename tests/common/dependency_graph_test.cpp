@@ -1,8 +1,8 @@
-#include "common/history/dependency_graph.hpp"
+#include "common/history/isolation/dependency_graph.hpp"
 
 #include "common/core/random.hpp"
-#include "common/history/cycles.hpp"
-#include "common/history/dependencies.hpp"
+#include "common/history/isolation/cycles.hpp"
+#include "common/history/isolation/dependencies.hpp"
 #include "tests/sanitized.hpp"
 
 #include <doctest/doctest.h>

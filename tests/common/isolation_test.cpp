@@ -1,5 +1,5 @@
 // The checks against stores whose isolation is known, and against the definition.
-#include "common/history/isolation.hpp"
+#include "common/history/isolation/isolation.hpp"
 
 #include "common/core/random.hpp"
 #include "tests/common/simulated_store.hpp"

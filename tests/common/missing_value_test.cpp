@@ -1,5 +1,5 @@
 // Which few operations show that a value cannot be there, and how a run tells of them.
-#include "common/history/unexplained_answer.hpp"
+#include "common/history/linearizability/unexplained_answer.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Histories of a register that are judged in parts, against the search over the whole.
-#include "common/history/settled.hpp"
+#include "common/history/linearizability/settled.hpp"
 
 #include "common/core/random.hpp"
 #include "tests/sanitized.hpp"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/core/random.hpp"
-#include "common/history/isolation.hpp"
+#include "common/history/isolation/isolation.hpp"
 
 #include <algorithm>
 #include <cstddef>

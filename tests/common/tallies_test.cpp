@@ -1,5 +1,5 @@
 // What is judged by counting, against the definition.
-#include "common/history/tallies.hpp"
+#include "common/history/counting/tallies.hpp"
 
 #include "common/core/random.hpp"
 

@@ -1,7 +1,7 @@
 // Histories made by hand, and findings as lines of text.
 #pragma once
 
-#include "common/history/isolation.hpp"
+#include "common/history/isolation/isolation.hpp"
 
 #include <cstdint>
 #include <map>

@@ -1,7 +1,7 @@
 // One history for each anomaly, made by hand, with the finding word for word.
-#include "common/history/transactions.hpp"
+#include "common/history/isolation/transactions.hpp"
 
-#include "common/history/isolation.hpp"
+#include "common/history/isolation/isolation.hpp"
 #include "tests/common/told_history.hpp"
 
 #include <doctest/doctest.h>

@@ -2,8 +2,8 @@
 #include "problems/raft/properties/judges.hpp"
 
 #include "common/core/hash.hpp"
-#include "common/history/linearizability.hpp"
-#include "common/history/unexplained_answer.hpp"
+#include "common/history/linearizability/linearizability.hpp"
+#include "common/history/linearizability/unexplained_answer.hpp"
 
 #include <fmt/format.h>
 

@@ -1,0 +1,81 @@
+// Histories that are judged by counting while they are read: what went in and what came out of a
+// set, a queue, a counter, a bank, a log. That asks for less than an order of all operations.
+#pragma once
+
+#include "common/history/checker.hpp"
+#include "common/history/input/interned_names.hpp"
+#include "common/history/report/wording.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::verdict {
+
+// What no right object does.
+struct TallyFault {
+  std::string_view name;     // "lost"
+  std::string reason;        // a sentence that names the lines
+  std::uint64_t record = 0;  // that invokes the operation which shows it
+};
+
+struct Tally {
+  std::vector<TallyFault> faults;
+  std::vector<std::string> notes;  // worth knowing, and no fault: sentences
+  std::string_view lack;           // why nothing can be said; empty if something can
+};
+
+// Counts for one object: each key has its own, and all share the names.
+class Tallier {
+ public:
+  Tallier(const JudgeSetting& setting, Names& names) : setting_(setting), names_(names) {}
+  Tallier(const Tallier&) = delete;
+  Tallier& operator=(const Tallier&) = delete;
+  virtual ~Tallier() = default;
+
+  // Gives a ticket of its own choice, which it gets back at the end of the operation.
+  virtual std::size_t begin(const HistoryLine& invocation) = 0;
+  virtual void end(std::size_t ticket, const RecordRange& records,
+                   const HistoryLine& completion) = 0;
+  virtual Tally tally() = 0;
+
+ protected:
+  std::string_view model() const { return setting_.model.name; }
+  Names& names() const { return names_; }
+  std::string text(std::uint32_t name) const { return short_text(names_.text(name)); }
+  std::string where(const RecordRange& records) const { return setting_.origins.text(records); }
+
+  // The end of a sentence about a value that nobody gave, or only an operation that failed.
+  std::string unexpected(const RecordRange& failed, std::string_view thing,
+                         std::string_view done) const;
+
+ private:
+  const JudgeSetting& setting_;
+  Names& names_;
+};
+
+using MakeTallier = std::function<std::unique_ptr<Tallier>(Names& names)>;
+
+std::unique_ptr<HistoryJudge> tally_judge(const JudgeSetting& setting, MakeTallier make);
+
+// For an object that begins with nothing.
+template <typename Counting>
+std::unique_ptr<HistoryJudge> tally_judge(const JudgeSetting& setting) {
+  refuse_initial(setting);
+  return tally_judge(
+      setting, [&setting](Names& names) { return std::make_unique<Counting>(setting, names); });
+}
+
+std::unique_ptr<HistoryJudge> bag_judge(const JudgeSetting& setting);
+std::unique_ptr<HistoryJudge> set_judge(const JudgeSetting& setting);
+std::unique_ptr<HistoryJudge> queue_judge(const JudgeSetting& setting);
+std::unique_ptr<HistoryJudge> unique_judge(const JudgeSetting& setting);
+std::unique_ptr<HistoryJudge> counter_judge(const JudgeSetting& setting);
+std::unique_ptr<HistoryJudge> bank_judge(const JudgeSetting& setting);
+std::unique_ptr<HistoryJudge> kafka_judge(const JudgeSetting& setting);
+
+}  // namespace dsys::verdict

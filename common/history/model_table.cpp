@@ -1,0 +1,146 @@
+// The table of the models.
+#include "common/core/error.hpp"
+#include "common/core/suggestion.hpp"
+#include "common/history/checker.hpp"
+#include "common/history/counting/counting_checker.hpp"
+
+#include <fmt/format.h>
+
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace dsys::verdict {
+namespace {
+
+const std::vector<HistoryModel> models{
+    {.name = "register",
+     .summary = "read, write",
+     .operations = {"read", "write"},
+     .judge = object_judge},
+    {.name = "cas-register",
+     .summary = "read, write, cas with a value of [OLD,NEW]",
+     .operations = {"read", "write", "cas"},
+     .judge = object_judge},
+    {.name = "kv",
+     .summary = "a map: read or get, write or put, append, cas, delete",
+     .operations = {"read", "get", "write", "put", "cas", "append", "delete"},
+     .judge = object_judge,
+     .other_name = "lin-kv",
+     .needs_key = true},
+    {.name = "lock",
+     .summary = "acquire or lock, release or unlock; only the holder releases",
+     .operations = {"acquire", "lock", "release", "unlock"},
+     .judge = object_judge},
+    {.name = "mutex",
+     .summary = "the same, but anybody may release it, as in Knossos",
+     .operations = {"acquire", "lock", "release", "unlock"},
+     .judge = object_judge},
+    {.name = "semaphore",
+     .summary = "acquire, release; --initial says how many permits there are",
+     .operations = {"acquire", "release"},
+     .judge = object_judge},
+    {.name = "queue",
+     .summary = "enqueue, dequeue; first in, first out; null if it is empty",
+     .operations = {"enqueue", "dequeue"},
+     .judge = object_judge},
+    {.name = "unordered-queue",
+     .summary = "the same, in any order",
+     .operations = {"enqueue", "dequeue"},
+     .judge = bag_judge},
+    {.name = "total-queue",
+     .summary = "enqueue, dequeue, drain; all comes out, perhaps again",
+     .operations = {"enqueue", "dequeue", "drain"},
+     .judge = queue_judge,
+     .needs_invocations = false},
+    {.name = "set",
+     .summary = "add, read; the last read has all that was added",
+     .operations = {"add", "broadcast", "read"},
+     .judge = set_judge,
+     .reads_sets = true},
+    {.name = "set-full",
+     .summary = "the same; also tells whether reads were stale",
+     .operations = {"add", "broadcast", "read"},
+     .judge = set_judge,
+     .other_name = "g-set",
+     .reads_sets = true},
+    {.name = "broadcast",
+     .summary = "broadcast, read; judged as set-full",
+     .operations = {"broadcast", "add", "read"},
+     .judge = set_judge,
+     .reads_sets = true},
+    {.name = "counter",
+     .summary = "add, read; no read is stale; with final reads as pn-counter",
+     .operations = {"add", "read"},
+     .judge = counter_judge,
+     .has_free_values = false},
+    {.name = "pn-counter",
+     .summary = "add, read; the final reads have all that was added",
+     .operations = {"add", "read"},
+     .judge = counter_judge,
+     .needs_invocations = false,
+     .has_free_values = false},
+    {.name = "g-counter",
+     .summary = "the same, and nothing is subtracted",
+     .operations = {"add", "read"},
+     .judge = counter_judge,
+     .needs_invocations = false,
+     .has_free_values = false},
+    {.name = "bank",
+     .summary = "transfer, read; the balances add up, and none is negative",
+     .operations = {"read", "transfer"},
+     .judge = bank_judge,
+     .needs_invocations = false,
+     .has_free_values = false},
+    {.name = "unique-ids",
+     .summary = "generate; no value is given twice",
+     .operations = {"generate"},
+     .judge = unique_judge,
+     .needs_invocations = false},
+    {.name = "kafka",
+     .summary = "send, poll, assign; logs lose, skip and reorder nothing",
+     .operations = {"send", "poll", "txn", "assign", "subscribe", "crash", "commit_offsets",
+                    "commit-offsets", "list_committed_offsets", "list-committed-offsets",
+                    "debug-topic-partitions"},
+     .judge = kafka_judge,
+     .needs_invocations = false,
+     .has_free_values = false},
+    {.name = "list-append",
+     .summary = R"(txn: a list of ["append",KEY,VALUE] and ["r",KEY,LIST])",
+     .operations = {"txn", "read", "write", "append"},
+     .judge = transaction_judge,
+     .other_name = "txn-list-append",
+     .needs_invocations = false,
+     .has_free_values = false,
+     .has_transactions = true},
+    {.name = "rw-register",
+     .summary = R"(txn: a list of ["w",KEY,VALUE] and ["r",KEY,VALUE])",
+     .operations = {"txn", "read", "write"},
+     .judge = transaction_judge,
+     .other_name = "txn-rw-register",
+     .needs_invocations = false,
+     .has_free_values = false,
+     .has_transactions = true},
+    {.name = "long-fork",
+     .summary = "the same, judged for snapshot isolation",
+     .operations = {"txn", "read", "write"},
+     .judge = transaction_judge,
+     .needs_invocations = false,
+     .has_free_values = false,
+     .has_transactions = true}};
+
+}  // namespace
+
+std::span<const HistoryModel> history_models() {
+  return models;
+}
+
+const HistoryModel& model_named(std::string_view name) {
+  for (const HistoryModel& one : models) {
+    if (name == one.name || (!name.empty() && name == one.other_name)) return one;
+  }
+  throw UsageError(fmt::format("--model {}: there is no such model; {}", in_quotes(name),
+                               right_name(name, names_of(models, &HistoryModel::name))));
+}
+
+}  // namespace dsys::verdict

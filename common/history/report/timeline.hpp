@@ -1,0 +1,65 @@
+// A history as a picture: a row a process, a bar an operation, from its invocation to its
+// completion, and on the bars what the judge found: the order that explains their answers, what
+// cannot be placed, the edges of a cycle. One file, for any browser, that needs nothing else.
+#pragma once
+
+#include "common/history/input/lines.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace dsys::verdict {
+
+// What a judge found. Operations are named by the records that invoke them.
+struct HistoryMarks {
+  struct Edge {
+    std::uint64_t from = 0;
+    std::uint64_t to = 0;
+    std::string reason;
+  };
+
+  std::string headline;                            // the verdict
+  std::vector<std::string> reasons;                // a sentence each
+  std::vector<std::vector<std::uint64_t>> orders;  // of each object: explains its answers
+  // Cannot be placed, gave what no right object gives, or stand in the cycle.
+  std::vector<std::uint64_t> wrong;
+  std::vector<Edge> cycle;
+};
+
+enum class Drawn : std::uint8_t { operations, transactions };
+
+class HistoryDrawing {
+ public:
+  HistoryDrawing(const history::Origins& origins, Drawn drawn)
+      : origins_(origins), has_transactions_(drawn == Drawn::transactions) {}
+
+  void begin(const history::HistoryLine& line);
+  void end(std::size_t operation, const history::HistoryLine& line);
+
+  // Of a long history what is around the operations that are wrong, and else how it begins.
+  std::string svg(const HistoryMarks& marks) const;
+  std::string html(const HistoryMarks& marks) const;
+
+ private:
+  struct Bar {
+    std::uint64_t process = 0;
+    std::uint64_t invoked = 0;
+    std::uint64_t completed = 0;  // 0: never
+    history::LineType outcome = history::LineType::info;
+    std::string key;
+    std::string name;    // "write"; of a transaction "T1"
+    std::string given;   // its value where it begins; of a transaction all that it did
+    std::string answer;  // what an operation that was given nothing gave
+  };
+  class Picture;
+
+  std::vector<std::size_t> shown(const HistoryMarks& marks) const;
+
+  const history::Origins& origins_;
+  bool has_transactions_;
+  std::vector<Bar> bars_;  // by operation
+};
+
+}  // namespace dsys::verdict

@@ -1,0 +1,78 @@
+#include "common/history/report/wording.hpp"
+
+#include "common/formats/json.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/core/error.hpp"
+#include "common/core/text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace dsys::verdict {
+
+std::string short_text(const std::string& text) {
+  std::size_t shown = 40;
+  if (text.size() <= shown) return text;
+  while (shown > 0 && continues_character(text[shown])) --shown;
+  return text.substr(0, shown) + "...";
+}
+
+void refuse_initial(const JudgeSetting& setting) {
+  if (setting.options.initial.empty()) return;
+  throw UsageError(
+      fmt::format("--initial: model {} begins with nothing; only registers take a value, a bank "
+                  "its total and a semaphore its permits",
+                  setting.model.name));
+}
+
+std::string effort_text(const HistoryCounts& counts, std::string_view thing) {
+  return fmt::format("{} by {} process{}", cli::counted(counts.operations, thing), counts.processes,
+                     counts.processes == 1 ? "" : "es");
+}
+
+std::string outcomes_text(const HistoryCounts& counts) {
+  return fmt::format("{} ok, {} failed, {} of unknown outcome", counts.ok, counts.failed,
+                     counts.unknown);
+}
+
+void print_notes(const HistoryCounts& counts, Terminal& terminal) {
+  const std::size_t shown = std::min<std::size_t>(counts.notes.size(), 8);
+  for (std::size_t i = 0; i < shown; ++i) terminal.paragraph(counts.notes[i]);
+  if (shown == counts.notes.size()) return;
+  terminal.line(cli::counted(counts.notes.size() - shown, "more note") + "; --json has them all.");
+}
+
+void add_counts(cli::OrderedJson& document, const char* things, const HistoryCounts& counts) {
+  document[things] = counts.operations;
+  document["ok"] = counts.ok;
+  document["failed"] = counts.failed;
+  document["unknown"] = counts.unknown;
+  document["processes"] = counts.processes;
+  document["notes"] = counts.notes;
+}
+
+void add_origin(cli::OrderedJson& operation, const Origins& origins, std::uint64_t process,
+                const RecordRange& records) {
+  using Member = cli::OrderedJson;
+  operation["process"] = process < history::no_process    ? Member(process)
+                         : process == history::no_process ? Member()
+                                                          : Member(origins.process_text(process));
+  operation["invoked_line"] = origins.line_of(records.first);
+  operation["completed_line"] =
+      records.last == 0 ? Member() : Member(origins.line_of(records.last));
+  operation["invoked_record"] = records.first;
+  operation["completed_record"] = records.last == 0 ? Member() : Member(records.last);
+}
+
+std::string with_list(const cli::OrderedJson& document, std::string_view name, std::size_t size,
+                      const std::function<cli::OrderedJson(std::size_t)>& element) {
+  std::string text = document.dump();
+  text.pop_back();
+  text += fmt::format(R"(,"{}":[)", name);
+  for (std::size_t i = 0; i < size; ++i) text += (i == 0 ? "" : ",") + element(i).dump();
+  text += "]}";
+  return text;
+}
+
+}  // namespace dsys::verdict
