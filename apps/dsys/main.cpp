@@ -1,7 +1,7 @@
 // The program: parse, call, exit status.
 #include "apps/dsys/problems.hpp"
 #include "apps/dsys/version.hpp"
-#include "common/cli/command_line.hpp"
+#include "apps/dsys/command_line.hpp"
 
 #include <csignal>
 #include <cstdio>

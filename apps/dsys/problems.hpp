@@ -1,7 +1,7 @@
 // What this program has: the one table of the ten problems, and the commands beside them.
 #pragma once
 
-#include "common/cli/command_line.hpp"
+#include "apps/dsys/command_line.hpp"
 
 #include <vector>
 

@@ -1,7 +1,7 @@
 // What a problem has on the system that the user has named: scenarios, properties, flaws.
 #pragma once
 
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 #include "common/engines/engine.hpp"
 
 #include <cstdint>

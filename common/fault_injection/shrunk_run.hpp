@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/fault_injection/shrinker.hpp"
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 
 #include <cstdint>
 #include <optional>

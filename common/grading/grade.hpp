@@ -1,9 +1,9 @@
 // The pieces of `grade`: a graded program, its stories, and its forms for other tools.
 #pragma once
 
-#include "common/cli/pictures.hpp"
+#include "apps/dsys/output/diagrams.hpp"
 #include "common/fault_injection/shrunk_run.hpp"
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 #include "common/grading/scoring.hpp"
 
 #include <cstdint>

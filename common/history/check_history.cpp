@@ -1,6 +1,6 @@
 #include "common/history/check_history.hpp"
 
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 #include "common/core/error.hpp"
 #include "common/os/memory_limit.hpp"
 #include "common/history/input/pairing.hpp"

@@ -1,7 +1,7 @@
 // A way of a search in a file: written, read, and gone again. README.md has the format.
 #pragma once
 
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 #include "common/visualizer/recording.hpp"
 
 #include <optional>

@@ -1,7 +1,7 @@
 // What a search came to, on the screen and as JSON.
 #pragma once
 
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 #include "common/problem/problem.hpp"
 #include "common/model_checker/exploration.hpp"
 

@@ -1,7 +1,7 @@
 // The story of a flaw, on the screen and as JSON.
 #pragma once
 
-#include "common/cli/names.hpp"
+#include "apps/dsys/names.hpp"
 #include "common/narration/flaw_story.hpp"
 
 #include <string>
@@ -12,7 +12,7 @@ namespace dsys::cli {
 void print_flaw_story(const Problem& problem, const Flaw& flaw, const story::FlawStory& told,
                       LaneChoice lanes, Terminal& terminal);
 
-// "told" in the document of `break`: see common/cli/README.md.
+// "told" in the document of `break`: see apps/dsys/README.md.
 std::string flaw_story_json(const story::FlawStory& told);
 
 }  // namespace dsys::cli

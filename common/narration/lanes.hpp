@@ -1,7 +1,7 @@
 // A run as lanes: a line for each node while it is up, and arrows for messages.
 #pragma once
 
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 
 #include <cstddef>
 #include <cstdint>

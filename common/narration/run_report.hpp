@@ -1,7 +1,7 @@
 // The pieces that several verbs print: the head of a run, its trace, its verdicts.
 #pragma once
 
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -60,7 +60,7 @@ void print_broken(const check::Verdict& verdict, const std::string& where, Termi
 void print_failure(const check::RunFailure& failure, Terminal& terminal);
 void print_storm(Terminal& terminal);
 
-// JSON texts, as documented in common/cli/README.md.
+// JSON texts, as documented in apps/dsys/README.md.
 std::string verdict_json(const check::Verdict& verdict);
 std::string failure_json(const std::optional<check::RunFailure>& failure);
 std::string trace_json(std::span<const trace::Entry> entries);

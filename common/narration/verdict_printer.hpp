@@ -1,7 +1,7 @@
 // The verdicts on a run, for a person: what is broken, and the rest in a sentence.
 #pragma once
 
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 
 namespace dsys::cli {
 

@@ -1,7 +1,7 @@
 // What is needed for a while only: a folder, and a terminal that nobody looks at.
 #pragma once
 
-#include "common/cli/names.hpp"
+#include "apps/dsys/names.hpp"
 
 #include <filesystem>
 #include <functional>

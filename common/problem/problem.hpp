@@ -80,7 +80,7 @@ struct ExploreRequest {
 
 // A path of a search, taken as far as it is possible.
 struct Path {
-  std::vector<std::string> steps;     // as JSON: see common/cli/README.md
+  std::vector<std::string> steps;     // as JSON: see apps/dsys/README.md
   std::vector<trace::Entry> entries;  // the time of each is the number of its step, in ms
   std::optional<check::Verdict> broken;
   std::optional<std::string> impossible{};     // the first step that could not be taken

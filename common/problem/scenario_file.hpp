@@ -2,7 +2,7 @@
 // FILE, or FILE:NAME if the file has several. All throw UsageError for what is wrong.
 #pragma once
 
-#include "common/cli/names.hpp"
+#include "apps/dsys/names.hpp"
 
 #include <string>
 #include <vector>

@@ -1,7 +1,7 @@
 // A learner's folder: dsys.json says which problem it answers, how to build it and how to run it.
 #pragma once
 
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 
 #include <optional>
 #include <string>

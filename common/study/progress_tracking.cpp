@@ -1,7 +1,7 @@
 #include "common/study/progress_tracking.hpp"
 
 #include "common/narration/run_report.hpp"
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 #include "common/core/text.hpp"
 #include "common/study/interview/course.hpp"
 #include "common/study/interview/guide.hpp"

@@ -1,7 +1,7 @@
 // The learner's progress, as the verbs note it.
 #pragma once
 
-#include "common/cli/names.hpp"
+#include "apps/dsys/names.hpp"
 #include "common/study/progress.hpp"
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // The judges themselves, on hand-made events: each must say no when it should, and only then.
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 #include "problems/cap/parts.hpp"
 #include "tests/problem/court.hpp"
 #include "tests/problem/names.hpp"

@@ -1,5 +1,5 @@
 // Commands that take long or print much: their memory, their progress, what they leave behind.
-#include "common/cli/check_progress.hpp"
+#include "apps/dsys/output/check_progress.hpp"
 #include "common/starter_kits/kit.hpp"
 #include "problems/raft/parts.hpp"
 #include "tests/cli/program.hpp"

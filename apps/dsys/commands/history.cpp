@@ -1,6 +1,6 @@
 #include "apps/dsys/commands/history.hpp"
 
-#include "common/cli/usage.hpp"
+#include "apps/dsys/usage.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/history/check_history.hpp"

@@ -1,7 +1,7 @@
 // `dsys history` and its verbs.
 #pragma once
 
-#include "common/cli/parsing.hpp"
+#include "apps/dsys/parsing.hpp"
 
 namespace dsys::verdict {
 

@@ -1,7 +1,7 @@
 // The verbs on a real system, written once for every problem that has an engine.
 #pragma once
 
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 
 #include <functional>
 #include <string_view>

@@ -2,7 +2,7 @@
 
 #include "common/formats/json.hpp"
 #include "common/narration/run_report.hpp"
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 #include "common/core/error.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 // Reads their operations and has them judged by history::judge_object.
 #include "common/history/linearizability/objects.hpp"
 
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/history/linearizability/settled.hpp"

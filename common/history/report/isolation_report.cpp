@@ -1,7 +1,7 @@
 // Histories of transactions: the judge, and what it finds in words and as JSON.
 #include "common/formats/json.hpp"
 #include "common/narration/run_report.hpp"
-#include "common/cli/verbs.hpp"
+#include "apps/dsys/verbs.hpp"
 #include "common/history/isolation/isolation.hpp"
 #include "common/history/isolation/levels.hpp"
 #include "common/history/input/transaction_reader.hpp"

@@ -1,0 +1,255 @@
+#include "apps/dsys/commands/completion.hpp"
+
+#include "common/core/embedded.hpp"
+#include "common/core/suggestion.hpp"
+#include "common/core/text.hpp"
+#include "common/terminal/markdown_sections.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <sstream>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace dsys::shells {
+extern const std::span<const EmbeddedFile> embedded_files;  // those of apps/dsys/shells
+}
+
+namespace dsys::cli {
+namespace {
+
+// What could stand where a word is begun.
+struct Offers {
+  std::string begun;
+  std::string before{};  // that stays in front of each: --scenario=
+  Words lines{};
+  std::string_view otherwise{};
+
+  void add(std::string_view word, std::string_view meaning = {}) {
+    if (!word.starts_with(begun)) return;
+    std::string line = fmt::format("{}{}\t{}", before, word, meaning);
+    std::replace(line.begin(), line.end(), '\n', ' ');
+    lines.push_back(std::move(line));
+  }
+};
+
+// --- Values ---
+
+// Whether NAME|FILE has FILE.
+bool takes_kind(const OptionUsage& option, std::string_view kind) {
+  return fmt::format("|{}|", option.value).find(fmt::format("|{}|", kind)) != std::string::npos;
+}
+
+// The choices of an option whose help is nothing but their list, before any remark: "of the
+// schedule: story, messages or all", "one of cpp, go, java; python if it is not given".
+Words choices_in(std::string help) {
+  help = help.substr(0, help.find_first_of(";("));
+  if (const auto colon = help.rfind(": "); colon != std::string::npos) help.erase(0, colon + 2);
+  if (help.starts_with("one of ")) help.erase(0, help.find("of ") + 3);
+  if (const auto last = help.rfind(" or "); last != std::string::npos) help.replace(last, 3, ",");
+  Words choices;
+  std::istringstream parts(help);
+  for (std::string part; std::getline(parts >> std::ws, part, ',');) {
+    part.erase(part.find_last_not_of(' ') + 1);
+    if (part.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos) {
+      return {};
+    }
+    choices.push_back(part);
+  }
+  return choices.size() > 1 ? choices : Words{};
+}
+
+void offer_flaws(const Problem& problem, std::string_view before, Offers& offers) {
+  const std::string own = fmt::format("{}.", problem.name);
+  const bool is_long = offers.begun.starts_with(fmt::format("{}{}", before, own));
+  for (const Flaw& flaw : problem.flaws) {
+    const bool is_cut = !is_long && flaw.id.starts_with(own);
+    offers.add(fmt::format("{}{}", before, flaw.id.substr(is_cut ? own.size() : 0)), flaw.story);
+  }
+}
+
+void offer_players(const Problem& problem, Offers& offers) {
+  offers.add("reference", "the answer");
+  offers.add("exec:", "a command of yours");
+  for (const Alternative& one : problem.alternatives) offers.add(one.name, one.title);
+  if (offers.begun.starts_with("flaw:")) return offer_flaws(problem, "flaw:", offers);
+  offers.add("flaw:", "a wrong answer");
+}
+
+// Each by as many words of its head as tell it from those before it.
+void offer_sections(const Problem& problem, Offers& offers) {
+  Words earlier;
+  for (const study::Section& section : study::sections_of(problem.reading)) {
+    const std::string head = in_small_letters(section.head);
+    std::size_t end = head.find_first_of(" ,:");
+    const auto begins_alike = [&](const std::string& other) {
+      return other.starts_with(head.substr(0, end));
+    };
+    while (end != std::string::npos && std::any_of(earlier.begin(), earlier.end(), begins_alike)) {
+      end = head.find(' ', end + 1);
+    }
+    offers.add(head.substr(0, end), section.head);
+    earlier.push_back(head);
+  }
+}
+
+void offer_of_grade(const Problem& problem, const OptionUsage& option, Offers& offers) {
+  std::size_t number = 0;
+  for (const study::Stage& stage : problem.rubric.stages) {
+    if (option.name == "--stage") offers.add(std::to_string(++number), stage.title);
+    if (option.name != "--group") continue;
+    for (const study::Group& group : stage.groups) offers.add(group.id, group.name);
+  }
+}
+
+void offer_of_problem(const Problem& problem, const OptionUsage& option, Offers& offers) {
+  const std::string& name = option.name;
+  if (takes_kind(option, "SCENARIO") || (name == "--scenario" && takes_kind(option, "NAME"))) {
+    for (const Scenario& one : problem.scenarios) offers.add(one.name, one.title);
+  }
+  if (takes_kind(option, "FLAW") || name == "--flaw") offer_flaws(problem, "", offers);
+  if (takes_kind(option, "IMPL")) offer_players(problem, offers);
+  if (name == "--section") offer_sections(problem, offers);
+  if (name == "--engine") offers.add(problem.engine);
+  if (name == "--explore") {
+    offers.add("all");
+    for (const Exploration& one : problem.explorations) offers.add(one.name, one.title);
+  }
+  if (name == "--property") {
+    for (const check::Property& one : problem.properties) offers.add(one.text.id, one.text.name);
+  }
+  offer_of_grade(problem, option, offers);
+}
+
+void offer_problems(const Commands& commands, Offers& offers) {
+  for (const PlannedProblem& one : commands.problems) {
+    const bool is_alias = !one.alias.empty() && !one.name.starts_with(offers.begun);
+    offers.add(is_alias ? one.alias : one.name, one.title);
+  }
+}
+
+void offer_values(const Commands& commands, const Problem* problem, const OptionUsage& option,
+                  Offers& offers) {
+  if (problem != nullptr) offer_of_problem(*problem, option, offers);
+  if (takes_kind(option, "PROBLEM")) offer_problems(commands, offers);
+  if (offers.lines.empty()) {
+    for (const std::string& choice : choices_in(option.help)) offers.add(choice);
+  }
+  if (takes_kind(option, "DIR")) offers.otherwise = ":folders";
+  if (takes_kind(option, "FILE") || takes_kind(option, "CMD")) offers.otherwise = ":files";
+}
+
+// --- The place in the command line ---
+
+// The option of this name, if it takes a value.
+const OptionUsage* option_with_value(const Usage& usage, std::string_view name) {
+  for (const OptionUsage& option : usage.options) {
+    if (!name.empty() && option.name == name && !option.value.empty()) return &option;
+  }
+  return nullptr;
+}
+
+// Whose value comes after these arguments: an option's, or a word that stands alone; null:
+// nobody's.
+const OptionUsage* awaited_after(const Usage& usage, const Words& arguments) {
+  const OptionUsage* open = nullptr;
+  std::size_t alone = 0;
+  for (const std::string& word : arguments) {
+    if (std::exchange(open, nullptr) != nullptr) continue;
+    open = option_with_value(usage, word);
+    if (word == "-" || !word.starts_with('-')) ++alone;
+  }
+  if (open != nullptr) return open;
+  for (const OptionUsage& option : usage.options) {
+    if (option.name.empty() && (option.is_repeatable || alone-- == 0)) return &option;
+  }
+  return nullptr;
+}
+
+void offer_arguments(const Commands& commands, const Problem* problem, const Usage& usage,
+                     const Words& arguments, Offers& offers) {
+  const OptionUsage* awaited = awaited_after(usage, arguments);
+  const bool may_be_option = awaited == nullptr || awaited->name.empty();
+  if (may_be_option && offers.begun.starts_with('-')) {
+    const std::size_t sign = offers.begun.find('=');
+    awaited = sign == std::string::npos ? nullptr
+                                        : option_with_value(usage, offers.begun.substr(0, sign));
+    if (awaited != nullptr) {
+      offers.before = offers.begun.substr(0, sign + 1);
+      offers.begun.erase(0, sign + 1);
+    }
+  }
+  if (awaited != nullptr) return offer_values(commands, problem, *awaited, offers);
+  for (const OptionUsage& option : usage.options) {
+    if (!option.name.empty()) offers.add(option.name, option.help);
+  }
+  offers.add("--help", "lists the options");
+}
+
+void offer_verbs(const Commands& commands, const Words& path, Offers& offers) {
+  if (path.empty()) offer_problems(commands, offers);
+  for (const VerbSummary& verb : commands.verbs_after(path)) offers.add(verb.name, verb.summary);
+}
+
+// After `dsys help`, `dsys help raft` or `dsys raft help`.
+void offer_topics(const Commands& commands, Words path, Offers& offers) {
+  if (path.empty()) {
+    offer_problems(commands, offers);
+    for (const PlannedProblem& one : commands.problems) {  // of which `help` tells
+      if (path.empty() && one.problem != nullptr) path.emplace_back(one.name);
+    }
+  }
+  if (path.size() != 1 || commands.problem_of(path[0]) == nullptr) return;
+  offer_verbs(commands, path, offers);
+  for (const std::string_view topic : help_topic_names()) offers.add(topic);
+}
+
+void offer_after(const Commands& commands, Words typed, Offers& offers) {
+  const Problem* const problem = typed.empty() ? nullptr : commands.problem_of(typed[0]);
+  const std::size_t verb_at = problem == nullptr ? 0 : 1;
+  if (typed.size() > verb_at && typed[verb_at] == "help") {
+    std::erase(typed, "help");
+    return offer_topics(commands, typed, offers);
+  }
+  const std::string& verb = typed.size() > verb_at ? typed[verb_at] : offers.begun;
+  if (problem != nullptr && verb.starts_with('-')) typed.insert(typed.begin() + 1, "demo");
+  Words path;
+  for (auto word = typed.begin(); word != typed.end() && !word->starts_with('-');) {
+    path.push_back(*word++);
+    if (const std::optional<Usage> usage = commands.usage_of(path)) {
+      return offer_arguments(commands, problem, *usage, {word, typed.end()}, offers);
+    }
+  }
+  if (path != typed) return;
+  offer_verbs(commands, path, offers);
+  if (path.size() == verb_at) offers.add("help", "about a verb, faults or scenarios");
+  if (!path.empty() || offers.begun.empty()) return;
+  offers.add("--help", "lists problems and verbs");
+  offers.add("--version", "says version and commit");
+}
+
+}  // namespace
+
+int print_completions(const Commands& commands, Words typed, Terminal& terminal) {
+  if (typed.empty()) typed.emplace_back();
+  Offers offers{.begun = typed.back()};
+  typed.pop_back();
+  offer_after(commands, std::move(typed), offers);
+  for (const std::string& line : offers.lines) terminal.line(line);
+  if (offers.lines.empty() && !offers.otherwise.empty()) terminal.line(offers.otherwise);
+  return exit_fine;
+}
+
+int print_completion_script(std::string_view shell, Terminal& terminal) {
+  const std::string_view script = text_of(shells::embedded_files, fmt::format("dsys.{}", shell));
+  if (script.empty()) refuse_choice("completion", shell, {"bash", "zsh", "fish"});
+  terminal.part(script);
+  return exit_fine;
+}
+
+}  // namespace dsys::cli

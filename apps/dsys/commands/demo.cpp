@@ -1,0 +1,244 @@
+#include "common/study/progress_tracking.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/problem/scenario_file.hpp"
+#include "common/narration/story_printer.hpp"
+#include "apps/dsys/verbs.hpp"
+#include "common/narration/verdict_printer.hpp"
+#include "common/core/error.hpp"
+#include "common/narration/watch.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace dsys::cli {
+namespace {
+
+// A demo is to be read on one screen or two.
+constexpr std::size_t demo_story_lines_max = 60;
+
+void print_setting(const Chosen& chosen, const DemoOptions& options, Terminal& terminal) {
+  const Scenario& scenario = *chosen.scenario;
+  terminal.paragraph(terminal.styled(
+      Style::faint,
+      fmt::format("Scenario {} ({}), {}, seed {}, {}; {}.", scenario.name, scenario.id,
+                  counted(options.run.nodes.value_or(scenario.nodes), "node"), options.run.seed,
+                  chosen.cast.text(), scenario.link.describe())));
+}
+
+// Its point, and what one needs to follow it. A story has its setting at the end.
+void print_head(const Problem& problem, const Chosen& chosen, const DemoOptions& options,
+                const check::Outset& outset, Terminal& terminal) {
+  const Scenario& scenario = *chosen.scenario;
+  terminal.paragraph(
+      terminal.styled(Style::strong, fmt::format("{}: {}", problem.title, scenario.title)));
+  if (!scenario.look_for.empty()) terminal.paragraph(fmt::format("Watch: {}", scenario.look_for));
+  if (options.form != TraceForm::story) {
+    print_setting(chosen, options, terminal);
+  } else if (options.implementation != "reference") {
+    const bool is_other_way = chosen.cast.alternative != nullptr;
+    terminal.paragraph(fmt::format("{} {}.", is_other_way ? "Here:" : "With", chosen.cast.text()));
+  }
+  // The others are named by their scenario.
+  if (outset.has_nodes_under_test && !problem.configuration.empty()) {
+    terminal.paragraph(
+        terminal.styled(Style::faint, fmt::format("{}", fmt::join(problem.configuration, " "))));
+  }
+  if (options.run.script) {
+    const std::string steps = fmt::format("{}", fmt::join(*options.run.script, "; "));
+    terminal.paragraph(
+        fmt::format("Instead of its script: {}.", steps.empty() ? "nothing" : steps));
+  }
+  if (!options.run.absent.empty()) {
+    terminal.paragraph(fmt::format("Without {}.", fmt::join(options.run.absent, ", ")));
+  }
+  constexpr std::size_t drawn_told_max = 6;  // the story tells each of them when it strikes
+  if (options.form == TraceForm::story && outset.drawn_faults.size() > drawn_told_max) {
+    terminal.paragraph(
+        fmt::format("Drawn from the seed: {} faults and remedies.", outset.drawn_faults.size()));
+  } else {
+    for (const std::string& fault : outset.drawn_faults) {
+      terminal.paragraph(fmt::format("Drawn from the seed: {}", fault));
+    }
+  }
+  terminal.line();
+}
+
+// Runs the scenario, and hands each entry on as it happens: a long trace is larger than the memory.
+class Showing final : public Observer {
+ public:
+  Showing(const Problem& problem, const Chosen& chosen, const DemoOptions& options,
+          Terminal& terminal)
+      : problem_(problem), chosen_(chosen), options_(options), terminal_(terminal) {}
+
+  check::RunResult as_metrics() {
+    const Recording recording = run();
+    terminal_.part(recording.metrics + '\n');
+    return recording.result;
+  }
+
+  // One line; what is known only at the end stands behind the trace.
+  check::RunResult as_document() {
+    terminal_.part(
+        fmt::format(R"({{"problem":{},"scenario":{},"scenario_id":{},"seed":{},"nodes":{},)"
+                    R"("implementation":{},{}"trace":[)",
+                    json_quoted(problem_.name), json_quoted(chosen_.scenario->name),
+                    json_quoted(chosen_.scenario->id), options_.run.seed,
+                    options_.run.nodes.value_or(chosen_.scenario->nodes),
+                    json_quoted(chosen_.cast.word()), options_.engine_json));
+    // An engine may fail half way, and half a document is of no use.
+    std::string held;
+    print_ = [this, &held, comma = ""](const trace::Entry& entry) mutable {
+      held.append(std::exchange(comma, ",")).append(trace::json_line(entry));
+      if (options_.on_engine) return;
+      terminal_.part(held);
+      held.clear();
+    };
+    const Recording recording = run();
+    const check::RunResult& result = recording.result;
+    const std::string answer = answer_of_run();
+    terminal_.part(held);
+    std::vector<std::string> verdicts;
+    for (const check::Verdict& one : result.verdicts) verdicts.push_back(verdict_json(one));
+    terminal_.line(fmt::format(
+        R"(],"script":{},"without":{},"events":{},"time_ns":{},"violation":{},"failure":{},)"
+        R"({}"verdicts":{}}})",
+        texts_json(result.script), texts_json(options_.run.absent), result.events,
+        result.ending.time.count(), !result.is_fine(), failure_json(result.failure),
+        answer.empty() ? "" : fmt::format(R"("answer":{},)", json_quoted(answer)),
+        json_array(verdicts)));
+    return result;
+  }
+
+  check::RunResult as_json_lines() {
+    print_ = [this](const trace::Entry& entry) { terminal_.line(trace::json_line(entry)); };
+    check::RunResult result = run().result;
+    if (result.failure) {
+      terminal_.line(
+          fmt::format(R"({{"event":"failure","failure":{}}})", failure_json(result.failure)));
+    }
+    for (const check::Verdict& one : result.verdicts) {
+      terminal_.line(fmt::format(R"({{"event":"verdict","verdict":{}}})", verdict_json(one)));
+    }
+    return result;
+  }
+
+  check::RunResult as_text() {
+    const bool is_story = options_.form == TraceForm::story;
+    tells_story_ = is_story;
+    request_.options.on_outset = [this](const check::Outset& outset) { begin_text(outset); };
+    const Recording recording = run();
+    if (is_story) {
+      lanes_ =
+          Lanes::begin(options_.lanes, options_.form, Lanes::cast_of(nodes_, story_), terminal_);
+      print_story(story_, demo_story_lines_max, lanes_, terminal_);
+    }
+    if (options_.form != TraceForm::none) terminal_.line();
+    tell_verdicts(problem_, recording.result, options_.verdicts, terminal_);
+    print_remarks(problem_, *chosen_.scenario, options_.run, terminal_);
+    if (is_story) print_setting(chosen_, options_, terminal_);
+    print_command(is_story ? "Every message: " : "The story: ",
+                  fmt::format("dsys {} {}", command_words(problem_, options_),
+                              is_story ? "--trace messages" : "--trace story"),
+                  terminal_);
+    if (is_story && !options_.on_engine) {
+      terminal_.paragraph(
+          problem_.explorations.empty()
+              ? std::string("To step through it in a browser, add --html FILE.")
+              : fmt::format("In a browser: add --html FILE. Be the network: dsys {} play",
+                            problem_.name));
+    }
+    if (const std::string answer = answer_of_run(); !answer.empty()) {
+      terminal_.line();
+      terminal_.labelled(terminal_.styled(Style::strong, "Answer: "), answer);
+    }
+    return recording.result;
+  }
+
+  void observe(const Event& event) override {
+    constexpr unsigned events_between_looks = 256;
+    const std::optional<trace::Entry> told = watch_.see(event);
+    if (tells_story_ || lanes_) arrows_.see(event);
+    if (tells_story_) {
+      if (told) story_.push_back({*told, arrows_.take(event)});
+      if (!story_.empty()) Arrows::add_later(event, story_.back());
+    } else if (trace::belongs_to(detail_of(options_.form), event.kind)) {
+      if (lanes_) lanes_->print({trace::entry_of(event), arrows_.take(event)});
+      if (print_) print_(trace::entry_of(event));
+    }
+    // A trace that is read while it comes shows by itself how far it is.
+    const bool is_read = (print_ || lanes_) && !terminal_.is_file();
+    if (event.number % events_between_looks != 0 || is_read) return;
+    const Duration length = std::max(options_.run.length.value_or(chosen_.scenario->length), 1ns);
+    bar_.show_share("",
+                    static_cast<double>(event.time.count()) / static_cast<double>(length.count()));
+  }
+
+ private:
+  Recording run() {
+    chosen_.cast.play_in(request_);
+    Recording recording =
+        options_.on_engine ? options_.on_engine(request_) : problem_.run(request_);
+    bar_.hide();
+    return recording;
+  }
+
+  // An engine's run cannot be made again for a comparison.
+  std::string answer_of_run() { return options_.on_engine ? "" : watch_.answer(request_); }
+
+  void begin_text(const check::Outset& outset) {
+    note_progress(problem_.name, [&](study::ProblemProgress& progress) {
+      if (chosen_.scenario->file.empty()) progress.scenarios_seen.emplace(chosen_.scenario->name);
+    });
+    print_head(problem_, chosen_, options_, outset, terminal_);
+    nodes_ = outset.nodes;
+    if (options_.form == TraceForm::none || options_.form == TraceForm::story) return;
+    lanes_ = Lanes::begin(options_.lanes, options_.form, nodes_, terminal_);
+    if (lanes_) return;
+    print_ = [this](const trace::Entry& entry) {
+      print_trace({&entry, 1}, trace::Detail::all, terminal_);
+    };
+  }
+
+  const Problem& problem_;
+  const Chosen& chosen_;
+  const DemoOptions& options_;
+  Terminal& terminal_;
+  RunRequest request_{.scenario = options_.scenario,
+                      .options = options_.run,
+                      .measures = options_.metrics,
+                      .observer = this};
+  std::function<void(const trace::Entry&)> print_;  // none: nothing is printed while it runs
+  story::Watch watch_{problem_, *chosen_.scenario};
+  bool tells_story_ = false;
+  std::vector<Beat> story_;  // which is shortened as a whole
+  std::vector<NodeId> nodes_;
+  Arrows arrows_;
+  std::optional<Lanes> lanes_;
+  ProgressBar bar_{options_.scenario};
+};
+
+}  // namespace
+
+int demo(const Problem& problem, DemoOptions options, Terminal& terminal) {
+  if (options.scenario.empty()) options.scenario = problem.default_scenario;
+  const Chosen chosen{.scenario = &scenario_named(problem, options.scenario),
+                      .cast = implementation_named(problem, options.implementation)};
+  options.scenario = chosen.scenario->name;
+  check_nodes(*chosen.scenario, options.run.nodes);
+  Showing showing(problem, chosen, options, terminal);
+  const check::RunResult result = options.metrics                   ? showing.as_metrics()
+                                  : options.json                    ? showing.as_document()
+                                  : options.form == TraceForm::json ? showing.as_json_lines()
+                                                                    : showing.as_text();
+  return result.is_fine() ? exit_fine : exit_violation;
+}
+
+}  // namespace dsys::cli

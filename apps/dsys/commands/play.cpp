@@ -1,0 +1,269 @@
+#include "apps/dsys/commands/play.hpp"
+
+#include "common/narration/counterexample_printer.hpp"
+#include "apps/dsys/output/play_table.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/model_checker/saved_counterexample.hpp"
+#include "common/core/error.hpp"
+#include "common/core/text.hpp"
+#include "common/visualizer/export.hpp"
+#include "common/visualizer/play_server.hpp"
+#include "common/terminal/colors.hpp"
+#include "common/os/signals.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <filesystem>
+#include <iostream>
+#include <optional>
+#include <sstream>
+#include <string_view>
+#include <vector>
+
+#include <unistd.h>
+
+namespace dsys::cli {
+namespace {
+
+int list_games(const Problem& problem, bool json, Terminal& terminal) {
+  std::vector<std::string> rows;
+  for (const Exploration& search : problem.explorations) {
+    std::vector<std::string> flaws;
+    for (const Flaw& flaw : problem.flaws) {
+      if (flaw.exploration == search.name) flaws.emplace_back(flaw.name());
+    }
+    rows.push_back(fmt::format(R"({{"name":{},"title":{},"flaws":{}}})", json_quoted(search.name),
+                               json_quoted(search.title), texts_json(flaws)));
+    if (json) continue;
+    terminal.line(terminal.styled(Style::strong, search.name));
+    terminal.paragraph(search.title, 4);
+    if (!flaws.empty())
+      terminal.labelled("    --break ", fmt::format("{}", fmt::join(flaws, ", ")));
+  }
+  terminal.line(json
+                    ? fmt::format(R"({{"problem":{},"searches":{}}})", json_quoted(problem.name),
+                                  json_array(rows))
+                    : fmt::format("\nPlay one: dsys {0} play SEARCH, or dsys {0} play --break FLAW",
+                                  problem.name));
+  return exit_fine;
+}
+
+// --- In a terminal ---
+
+// What the story has of one move; 0 is the opening, of which only the end is told.
+void print_happened(const page::Film& film, std::size_t move, Terminal& terminal) {
+  constexpr std::size_t opening_lines_max = 8;
+  const Time time = 1ms * static_cast<long>(move);
+  std::vector<const page::Frame*> told;
+  for (const page::Frame& one : film.frames) {
+    if (one.is_told && one.entry.time == time) told.push_back(&one);
+  }
+  if (move == 0 && told.size() > opening_lines_max) {
+    terminal.line(terminal.styled(
+        Style::faint, fmt::format("      ... {} lines before these; --web shows all ...",
+                                  told.size() - opening_lines_max)));
+    told.erase(told.begin(), told.end() - opening_lines_max);
+  }
+  for (const page::Frame* one : told) {
+    const NodeId node = one->entry.node;
+    const bool is_fault = one->entry.kind == EventKind::fault;
+    const std::string who =
+        is_fault ? terminal.styled(Style::fault, "-- ")
+                 : screen::in_own_colour(terminal, node, fmt::format("{:<3}", to_string(node)));
+    terminal.labelled(fmt::format("  {} ", who), printable(one->sentence));
+  }
+  if (film.failure && film.frames.back().entry.time == time) {
+    check::RunFailure failure = *film.failure;
+    failure.event = 0;  // a game has no clock
+    terminal.line();
+    return print_failure(failure, terminal);
+  }
+  for (const page::Remark& one : film.remarks) {
+    if (film.frames[one.frame].entry.time != time) continue;
+    terminal.line();
+    terminal.paragraph(terminal.styled(Style::bad, printable(one.text)));
+  }
+}
+
+void print_beginning(const PlayTable& table, Terminal& terminal) {
+  Exploration search = table.search();
+  search.depth = UINT32_MAX;  // a game may be longer
+  terminal.paragraph(terminal.styled(Style::strong, table.task()));
+  terminal.paragraph(fmt::format("Search {}: {}.", search.name, search.title));
+  terminal.paragraph(terminal.styled(
+      Style::faint,
+      fmt::format("Besides deliveries: {}. {} Other games: --list; more faults: --any-fault.",
+                  search.bounds_text(), how_it_is_judged)));
+  std::error_code ignored;
+  if (table.setting().cast.word() == "reference" && std::filesystem::exists("dsys.json", ignored)) {
+    terminal.paragraph(
+        fmt::format("With your own program: dsys {} play .", table.setting().problem.name));
+  }
+  for (std::size_t move = 0; move <= table.game().chosen().size(); ++move) {
+    if (move == 0 && search.opening.empty()) continue;
+    terminal.line();
+    terminal.line(move == 0 ? "So far:" : fmt::format("Move {}:", move));
+    print_happened(table.game().film(), move, terminal);
+  }
+}
+
+void print_choices(const page::Play& game, Terminal& terminal) {
+  terminal.line();
+  terminal.line(terminal.styled(
+      Style::strong, game.choices().empty()
+                         ? "Nothing more can happen."
+                         : fmt::format("Move {}: what happens next?", game.chosen().size() + 1)));
+  for (std::size_t i = 0; i < game.choices().size(); ++i) {
+    terminal.labelled(fmt::format("{:>4}  ", i + 1), printable(game.choices()[i].sentence));
+  }
+}
+
+// The words of a line, parted by blanks or commas. None at the end of the input, and at Ctrl-C.
+std::optional<std::vector<std::string>> typed_words(const page::Play& game, Terminal& terminal) {
+  constexpr std::size_t length_max = 1000;
+  terminal.prompt(fmt::format("{}u (back), s (state), ? (what to fear), {}q (end): ",
+                              game.choices().empty() ? "" : "A number, ",
+                              game.par() == 0 ? "" : "h (hint), "));
+  const screen::EndsRead interrupt(SIGINT);
+  std::string line;
+  const bool is_there = read_line(std::cin, line, length_max);
+  if (!is_there || isatty(STDIN_FILENO) == 0) terminal.line(printable_line(line, 20));
+  if (!is_there) return std::nullopt;
+  std::replace(line.begin(), line.end(), ',', ' ');
+  std::vector<std::string> words;
+  std::istringstream rest(line);
+  for (std::string word; rest >> word;) words.push_back(word);
+  return words;
+}
+
+// False if the word was answered, and nothing has happened.
+bool take_word(PlayTable& table, const std::string& word, Terminal& terminal) {
+  const page::Play& game = table.game();
+  const std::size_t before = game.chosen().size();
+  const std::vector<std::string> answer = table.hear(word);
+  for (const std::string& one : answer) {
+    const std::size_t indent = std::min(one.find_first_not_of(' '), one.size());
+    terminal.labelled(std::string(2 + indent, ' '), printable(one.substr(indent)));
+  }
+  const std::size_t now = game.chosen().size();
+  if (now > before) print_happened(game.film(), now, terminal);
+  if (now < before) terminal.line(fmt::format("  Move {} is taken back.", before));
+  return now != before;
+}
+
+void play_in_terminal(PlayTable& table, Terminal& terminal) {
+  constexpr unsigned idle_lines_max = 100;  // of an input that no person types
+  const page::Play& game = table.game();
+  const auto is_over = [&] { return table.has_ended() || game.film().is_broken; };
+  print_beginning(table, terminal);
+  for (unsigned idle = 0; !is_over() && (idle < idle_lines_max || isatty(STDIN_FILENO) != 0);) {
+    if (idle++ == 0) print_choices(game, terminal);
+    const auto words = typed_words(game, terminal);
+    if (!words) return;
+    for (const std::string& word : *words) {
+      if (is_over() || !take_word(table, word, terminal)) break;
+      idle = 0;
+    }
+  }
+}
+
+// --- For a page, and for programs ---
+
+std::vector<std::string> sentences_of(const page::Play& game) {
+  std::vector<std::string> sentences;
+  sentences.reserve(game.choices().size());
+  for (const page::Choice& one : game.choices()) sentences.push_back(one.sentence);
+  return sentences;
+}
+
+void play_in_browser(PlayTable& table, Terminal& terminal) {
+  const auto game_json = [&](std::vector<std::string> said) {
+    const auto& mistake = table.game().mistake();
+    if (said.empty() && mistake) said.push_back(mistake->text);
+    const bool goes_on = !table.game().choices().empty() && !table.has_ended();
+    const std::string next =
+        fmt::format("Move {}: what happens next?", table.game().chosen().size() + 1);
+    return fmt::format(R"({{"head":{},"said":{},"choices":{},"has_ended":{}}})",
+                       json_quoted(goes_on ? next : table.outcome()), texts_json(said),
+                       texts_json(sentences_of(table.game())), table.has_ended());
+  };
+  page::serve({.page = [&] { return page::html_of(table.album(), game_json({})); },
+               .post =
+                   [&](const std::string& word) {
+                     const std::vector<std::string> said = table.hear(word);
+                     return page::album_json(table.album(), game_json(said));
+                   },
+               .is_done = [&] { return table.has_ended(); }},
+              [&](const std::string& address) {
+                terminal.line(fmt::format("Open {} in a browser. Ctrl-C ends the game.", address));
+                terminal.flush();
+              });
+}
+
+std::string play_json(const PlayTable& table) {
+  const page::Play& game = table.game();
+  return fmt::format(
+      R"({{"problem":{},"exploration":{},"implementation":{},"par":{},"chosen":[{}],"steps":{},)"
+      R"("broken":{},"mistake":{},"choices":{},"replay":{}}})",
+      json_quoted(table.setting().problem.name), json_quoted(table.search().name),
+      json_quoted(table.setting().cast.word()),
+      game.par() == 0 ? "null" : std::to_string(game.par()), fmt::join(game.chosen(), ","),
+      json_array(game.steps()), game.film().is_broken ? json_quoted(game.film().point) : "null",
+      game.mistake() ? json_quoted(game.mistake()->text) : "null", texts_json(sentences_of(game)),
+      json_quoted(table.command()));
+}
+
+int play_at(PlayTable& table, const PlayOptions& options, Terminal& terminal) {
+  table.choose_all(options.choices);
+  if (options.json) {
+    terminal.line(play_json(table));
+  } else if (!options.pictures.are_printed()) {
+    options.web ? play_in_browser(table, terminal) : play_in_terminal(table, terminal);
+    terminal.line();
+    terminal.paragraph(terminal.styled(Style::strong, table.outcome()));
+    if (const auto& mistake = table.game().mistake()) terminal.paragraph(printable(mistake->text));
+    print_command("Replay: ", table.command(), terminal);
+  }
+  if (!options.save.empty()) {
+    save_way(options.save, {.problem = std::string(table.setting().problem.name),
+                            .exploration = table.setting().search,
+                            .opening = table.search().opening_text(),
+                            .implementation = table.setting().cast.word(),
+                            .steps = table.game().steps()});
+  }
+  if (options.pictures.are_wanted()) options.pictures.draw(table.album(), terminal);
+  return table.game().film().is_broken ? exit_violation : exit_fine;
+}
+
+}  // namespace
+
+int play(const Problem& problem, const PlayOptions& options, Terminal& terminal) {
+  check_playable(problem);
+  if (options.list) return list_games(problem, options.json, terminal);
+  if (options.web && (options.json || options.pictures.are_printed())) {
+    throw UsageError("--web: is played in a browser; leave out --json, --mermaid and --shiviz");
+  }
+  if (options.any_fault && !options.save.empty()) {
+    throw UsageError("--save: keeps a way within the bounds of its search; leave out --any-fault");
+  }
+  check_file_name("--save", options.save, "way.json");
+  const Pictures& pictures = options.pictures;
+  check_files_differ(
+      {{"--save", options.save}, {"--html", pictures.html}, {"--svg", pictures.svg}});
+  if (!options.save.empty()) (void)Terminal("--save", options.save);  // before the game
+  try {
+    PlayTable table(setting_of(problem, options));
+    return play_at(table, options, terminal);
+  } catch (const NodeFailure& error) {
+    terminal.finish();
+    const check::RunFailure failure = check::failure_of(error);
+    if (!options.json) print_failure(failure, terminal);
+    if (options.json) terminal.line(fmt::format(R"({{"failure":{}}})", failure_json(failure)));
+    return exit_violation;
+  }
+}
+
+}  // namespace dsys::cli

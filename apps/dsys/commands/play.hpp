@@ -1,0 +1,26 @@
+// `dsys PROBLEM play`: the learner is the network.
+#pragma once
+
+#include "apps/dsys/output/diagrams.hpp"
+#include "apps/dsys/verbs.hpp"
+
+#include <string>
+
+namespace dsys::cli {
+
+struct PlayOptions {
+  std::string search;  // empty: the flaw's, or the first
+  std::string flaw;    // that is to be broken; empty: `implementation` plays
+  std::string implementation = "reference";
+  std::string choices;     // that are made first: 3,1,2
+  bool any_fault = false;  // beyond the bounds of the search
+  std::string save;        // a file for the way
+  bool list = false;
+  bool web = false;
+  bool json = false;
+  Pictures pictures;
+};
+
+int play(const Problem& problem, const PlayOptions& options, Terminal& terminal);
+
+}  // namespace dsys::cli

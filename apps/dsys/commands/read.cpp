@@ -1,0 +1,112 @@
+#include "apps/dsys/commands/read.hpp"
+
+#include "common/study/progress_tracking.hpp"
+#include "apps/dsys/verbs.hpp"
+#include "common/core/error.hpp"
+#include "common/core/text.hpp"
+#include "common/terminal/pager.hpp"
+#include "common/terminal/markdown.hpp"
+#include "common/terminal/markdown_sections.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::cli {
+namespace {
+
+std::span<const study::Section> section_named(std::string_view name,
+                                              std::span<const study::Section> sections,
+                                              const Problem& problem) {
+  const std::string wanted = in_small_letters(name);
+  const auto found =
+      std::find_if(sections.begin(), sections.end(), [&](const study::Section& section) {
+        return in_small_letters(section.head).starts_with(wanted);
+      });
+  if (found != sections.end()) return {found, 1};
+  std::string heads;
+  for (const study::Section& section : sections) {
+    heads.append(heads.empty() ? "" : " | ").append(section.head);
+  }
+  throw UsageError(
+      fmt::format("--section {}: no section starts so; `dsys {} read --list` lists them: {}",
+                  in_quotes(name), problem.name, heads));
+}
+
+Style style_of(study::TextStyle style) {
+  switch (style) {
+    case study::TextStyle::plain:
+      return Style::plain;
+    case study::TextStyle::title:
+    case study::TextStyle::head:
+    case study::TextStyle::strong:
+      return Style::strong;
+    case study::TextStyle::emphasis:
+      return Style::emphasis;
+    case study::TextStyle::code:
+      return Style::node;
+    case study::TextStyle::link:
+      return Style::link;
+    case study::TextStyle::faint:
+      return Style::faint;
+  }
+  return Style::plain;
+}
+
+std::string rendered(std::string_view text, bool plain, const Terminal& terminal) {
+  study::MarkdownOptions options{.width = terminal.width()};
+  if (!plain) options.box_characters = terminal.unicode();
+  if (!plain && terminal.colour()) {
+    options.paint = [&terminal](study::TextStyle style, std::string_view part) {
+      return terminal.styled(style_of(style), part);
+    };
+  }
+  std::string out;
+  for (const std::string& line : study::render_markdown(text, options)) out += line + '\n';
+  return out;
+}
+
+}  // namespace
+
+double show_markdown(std::string_view markdown, bool plain, Terminal& terminal) {
+  const std::string text = rendered(markdown, plain, terminal);
+  const auto lines = static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n'));
+  const bool is_long = terminal.height() && lines >= *terminal.height();
+  if (is_long && !plain) {
+    const auto read = screen::shown_in_pager(text);
+    if (read) return static_cast<double>(*read) / static_cast<double>(text.size());
+  }
+  terminal.line(std::string_view(text).substr(0, text.find_last_not_of('\n') + 1));
+  return 1;
+}
+
+int read_study_text(const Problem& problem, const ReadOptions& options, Terminal& terminal) {
+  const std::vector<study::Section> sections = study::sections_of(problem.reading);
+  if (options.list) {
+    for (const study::Section& section : sections) terminal.line(section.head);
+    return exit_fine;
+  }
+  const bool is_whole = options.section.empty();
+  const std::span<const study::Section> shown =
+      is_whole ? std::span(sections) : section_named(options.section, sections, problem);
+  const std::string_view text = is_whole ? problem.reading : shown.front().text;
+  const double share = show_markdown(text, options.plain, terminal);
+  // A whole reading that goes through a pipe is copied, perhaps, and not read.
+  if (is_whole && !terminal.height()) return exit_fine;
+  const auto read = static_cast<std::size_t>(share * static_cast<double>(text.size()));
+  note_progress(problem.name, [&](study::ProblemProgress& progress) {
+    for (const study::Section& section : shown) {
+      const auto end =
+          static_cast<std::size_t>(section.text.data() + section.text.size() - text.data());
+      if (end <= read) progress.sections_read.emplace(section.head);
+    }
+  });
+  return exit_fine;
+}
+
+}  // namespace dsys::cli

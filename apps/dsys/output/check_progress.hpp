@@ -1,0 +1,35 @@
+// How far `check` is through all its scenarios, of which one may take a hundred times as long as
+// another.
+#pragma once
+
+#include "apps/dsys/verbs.hpp"
+
+#include <cstddef>
+#include <vector>
+
+namespace dsys::cli {
+
+class CheckProgress {
+ public:
+  explicit CheckProgress(std::vector<const Scenario*> scenarios);
+
+  // Whether somebody looks, and a run more of each scenario is little beside the check itself.
+  bool is_worth_weighing(const CheckOptions& options) const;
+  // Runs each scenario once to see how much work it is. Without this all count the same.
+  void weigh(const Problem& problem, const Cast& cast, const CheckOptions& options);
+
+  // Both take the runs of the present scenario. The share is of all scenarios, from 0 to 1.
+  double share(std::size_t done, std::size_t of) const;
+  void show(std::size_t done, std::size_t of);
+
+  // Goes on to the next scenario, and makes room for what is said of this one.
+  void finish_scenario();
+
+ private:
+  std::vector<const Scenario*> scenarios_;
+  std::vector<double> weights_;
+  std::size_t present_ = 0;
+  ProgressBar bar_{""};
+};
+
+}  // namespace dsys::cli

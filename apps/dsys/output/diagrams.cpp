@@ -1,0 +1,183 @@
+#include "apps/dsys/output/diagrams.hpp"
+
+#include "common/grading/grade.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/os/shell_quoting.hpp"
+#include "common/core/error.hpp"
+#include "common/core/numbers.hpp"
+#include "common/core/text.hpp"
+#include "common/visualizer/record_run.hpp"
+#include "common/visualizer/export.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+
+namespace dsys::cli {
+namespace {
+
+// One end of what is drawn: a time, or a step as the page counts them. Neither: it is open.
+struct Edge {
+  std::optional<Time> time{};
+  std::size_t step = 0;
+};
+
+Edge edge_of(std::string_view option, const std::string& word) {
+  if (word.empty()) return {};
+  if (std::all_of(word.begin(), word.end(), is_digit)) {
+    return {.step = parse_whole(option, word, 1, page::frames_max)};
+  }
+  const std::optional<Time> time = parse_duration(word);
+  if (time && *time >= 0ns) return {.time = time};
+  throw UsageError(
+      fmt::format("{} {}: must be a time such as 300ms, or a step of the page such as 12", option,
+                  in_quotes(word)));
+}
+
+// A time means its whole millisecond, as which it is shown.
+page::Cut cut_of(const Pictures& pictures, const page::Film& film) {
+  const Edge from = edge_of("--from", pictures.from);
+  const Edge to = edge_of("--to", pictures.to);
+  if (!film.has_clock && (from.time || to.time)) {
+    throw UsageError(
+        "--from and --to: this way through a search has no clock; name steps, such as 3");
+  }
+  const std::vector<std::size_t> rows = page::rows_of(film, pictures.detail);
+  page::Cut cut{.first = film.frames.size(), .end = 0};
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const Time time = film.frames[rows[i]].entry.time;
+    const bool is_early = i + 1 < from.step || (from.time && time < *from.time);
+    const bool is_late = (to.step != 0 && i >= to.step) || (to.time && time / 1ms > *to.time / 1ms);
+    if (is_early || is_late) continue;
+    cut = {.first = std::min(cut.first, rows[i]), .end = rows[i] + 1};
+  }
+  if (cut.end == 0 && !rows.empty()) {
+    const auto when = [&](std::size_t frame) { return when_text(film, film.frames[frame]); };
+    throw UsageError(fmt::format(
+        "--from and --to: nothing lies between them; there are the steps 1 to {}{}", rows.size(),
+        film.has_clock ? fmt::format(", from {} to {}", when(rows.front()), when(rows.back()))
+                       : ""));
+  }
+  return {.first = pictures.from.empty() ? 0 : cut.first,
+          .end = pictures.to.empty() ? SIZE_MAX : cut.end};
+}
+
+}  // namespace
+
+void check_file_name(std::string_view option, const std::string& name, std::string_view example) {
+  if (!name.starts_with('-')) return;
+  throw UsageError(fmt::format("{} {}: must be followed by the name of a file, such as {}", option,
+                               in_quotes(name), example));
+}
+
+void Pictures::settle(bool json, TraceForm form) {
+  check_file_name("--html", html, "run.html");
+  check_file_name("--svg", svg, "run.svg");
+  is_beside_json = json || form == TraceForm::json;
+  if (form == TraceForm::messages || form == TraceForm::all) detail = detail_of(form);
+  if (mermaid && shiviz) throw UsageError("--mermaid and --shiviz: each is printed; give one");
+  if (are_printed() && is_beside_json) {
+    throw UsageError(fmt::format("--{}: is printed, as JSON and metrics are; give one", option()));
+  }
+  if ((!from.empty() || !to.empty()) && !are_printed() && svg.empty()) {
+    throw UsageError(
+        "--from and --to: choose a part for --svg, --mermaid or --shiviz; add one of these");
+  }
+  (void)edge_of("--from", from);
+  (void)edge_of("--to", to);
+  check_files_differ({{"--html", html}, {"--svg", svg}});
+  for (const std::string_view ending : {".png", ".jpg", ".jpeg", ".gif", ".pdf"}) {
+    if (!svg.ends_with(ending)) continue;
+    throw UsageError(fmt::format("--svg {}: the picture is an SVG; give a name such as run.svg",
+                                 in_quotes(svg)));
+  }
+  if (!html.empty()) (void)Terminal("--html", html);
+  if (!svg.empty()) (void)Terminal("--svg", svg);
+}
+
+std::string_view Pictures::option() const {
+  if (are_printed()) return mermaid ? "mermaid" : "shiviz";
+  return html.empty() ? "svg" : "html";
+}
+
+void Pictures::draw(const page::Album& album, Terminal& terminal) const {
+  if (!are_wanted()) return;
+  if (!html.empty()) write_report("--html", html, page::html_of(album));
+  // A file of an earlier day is not left to pass for today's.
+  const page::Film nothing{
+      .frames = {
+          {.entry = {.kind = EventKind::fault}, .sentence = album.if_empty, .is_told = true}}};
+  page::Still still{.title = album.title, .film = &nothing, .detail = detail};
+  if (!album.sights.empty()) {
+    const page::Sight& first = album.sights[0];
+    still.title = first.caption.empty() ? first.title : first.caption;
+    still.premise = first.premise;
+    still.film = &first.films.front();
+    still.cut = cut_of(*this, *still.film);
+  }
+  if (!svg.empty()) write_report("--svg", svg, page::svg_of(still));
+  if (mermaid) terminal.part(page::mermaid_of(still) + '\n');
+  if (shiviz) terminal.part(page::shiviz_of(still) + '\n');
+  if (are_printed() || is_beside_json) return;
+  const std::size_t runs = album.sights.size();
+  if (!html.empty()) {
+    terminal.line(fmt::format("The page{}, for any browser: {}",
+                              runs > 1 ? fmt::format(" of {} runs", runs) : "", printable(html)));
+  }
+  if (!svg.empty()) {
+    terminal.line(
+        fmt::format("The picture{}: {}", runs > 1 ? " of the first" : "", printable(svg)));
+  }
+}
+
+int Pictures::draw(const Problem& problem, page::Sight sight, Terminal& terminal) const {
+  page::Album album{.title = fmt::format("dsys {}: {}", problem.name, sight.title)};
+  album.sights.push_back(std::move(sight));
+  draw(album, terminal);
+  const page::Film& film = album.sights[0].films[0];
+  if (!are_printed() && !is_beside_json) terminal.paragraph(printable(film.point));
+  return film.is_broken ? exit_violation : exit_fine;
+}
+
+Report::Report(const Pictures& pictures, Terminal& terminal) : terminal_(terminal) {
+  if (pictures.are_printed()) nowhere_.emplace(fmt::format("--{}", pictures.option()), "/dev/null");
+}
+
+std::string tab_name(const Cast& cast) {
+  if (cast.program) return "your program";
+  return cast.flaw != nullptr ? "the flaw" : cast.text();
+}
+
+page::Sight sight_of_run(const Problem& problem, const Cast& cast, const DemoOptions& options,
+                         const std::vector<std::string_view>& properties) {
+  const Scenario& scenario = scenario_named(problem, options.scenario);
+  check_nodes(scenario, options.run.nodes);
+  RunRequest request{
+      .scenario = options.scenario, .properties = properties, .options = options.run};
+  cast.play_in(request);
+  return {.title = fmt::format("{}: {}", problem.title, scenario.title),
+          .about = fmt::format("Scenario {}, seed {}, {}.{}{}", scenario.name, options.run.seed,
+                               cast.text(),
+                               scenario.look_for.empty() ? "" : " Watch: ", scenario.look_for),
+          .command = "dsys " + command_words(problem, options),
+          .films = page::films_of_run(problem, request, tab_name(cast))};
+}
+
+page::Sight sight_of_way(const Problem& problem, const Cast& cast, ExploreRequest request,
+                         const std::vector<std::string>& steps) {
+  const Exploration& exploration = *find_exploration(problem, request.exploration);
+  cast.play_in(request);
+  return {.title = fmt::format("{}: search {}", problem.title, exploration.name),
+          .about = fmt::format("With {}: {}. The numbers on the left count the moves of the "
+                               "search; rows without one are its opening.",
+                               cast.text(), exploration.title),
+          .command = fmt::format("dsys {} check --explore {} --impl {}", problem.name,
+                                 exploration.name, shell_word(cast.word())),
+          .films = page::films_of_way(problem, request, steps, tab_name(cast))};
+}
+
+}  // namespace dsys::cli

@@ -1,0 +1,61 @@
+// A game of `play` and the words by which it is played, in a terminal or from a page.
+#pragma once
+
+#include "apps/dsys/commands/play.hpp"
+#include "common/visualizer/play.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::cli {
+
+constexpr std::string_view how_it_is_judged =
+    "A guarantee counts as broken once messages or reports show it, which may be some moves after "
+    "the harm is done.";
+
+// Where a game is played, and by whom.
+struct Setting {
+  Problem problem;  // with the bounds of the game
+  std::string search;
+  Cast cast;
+  std::vector<std::string> shortest{};  // the steps of a shortest way, if a flaw is to be broken
+  std::string words{};                  // behind `dsys PROBLEM play`, that say all this
+};
+
+// Throws UsageError that says what can be played instead.
+Setting setting_of(const Problem& problem, const PlayOptions& options);
+
+// Throws UsageError if the problem has no search.
+void check_playable(const Problem& problem);
+
+class PlayTable {
+ public:
+  // Throws NodeFailure, as `hear` does, for a program that cannot be played.
+  explicit PlayTable(Setting setting);
+
+  const Setting& setting() const { return setting_; }
+  const Exploration& search() const { return *find_exploration(setting_.problem, setting_.search); }
+  const page::Play& game() const { return game_; }
+  bool has_ended() const { return has_ended_; }
+
+  // A number, u, s, ?, h or q. Gives what is answered; nothing if a move was made or taken back.
+  std::vector<std::string> hear(const std::string& word);
+
+  // Throws UsageError that names the one that is no choice.
+  void choose_all(const std::string& numbers);
+
+  std::string task() const;     // what the game is about
+  std::string outcome() const;  // how it stands, in a sentence
+  std::string command() const;  // that plays up to here again
+  page::Album album() const;
+
+ private:
+  bool choose(const std::string& word);
+
+  Setting setting_;
+  page::Play game_;
+  bool has_ended_ = false;
+};
+
+}  // namespace dsys::cli

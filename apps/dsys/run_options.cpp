@@ -1,0 +1,234 @@
+#include "apps/dsys/run_options.hpp"
+
+#include "common/node_protocol/program.hpp"
+#include "common/starter_kits/kit.hpp"
+#include "apps/dsys/output/diagrams.hpp"
+#include "common/core/error.hpp"
+#include "common/core/numbers.hpp"
+#include "common/core/suggestion.hpp"
+#include "common/core/text.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <CLI/CLI.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+#include <thread>
+#include <vector>
+
+namespace dsys::cli {
+
+unsigned cores() {
+  return std::max(1U, std::thread::hardware_concurrency());
+}
+
+unsigned jobs_of(const std::string& word) {
+  const auto jobs = static_cast<unsigned>(parse_whole("--jobs", word, 1, 256));
+  return std::min(jobs, bridge::runs_at_once_max());
+}
+
+void add_verdicts_flag(CLI::App& app, VerdictForm& form, const std::string& help) {
+  app.add_flag_callback(
+      "--verdicts", [&form] { form = VerdictForm::each; }, help);
+}
+
+void RunWords::add_to(CLI::App& app, bool with_seed) {
+  if (with_seed)
+    app.add_option("--seed", seed, "the number that all chance comes from")->type_name("S");
+  app.add_option("--nodes", nodes, "how many nodes under test")->type_name("N");
+  app.add_option("--length", length, "virtual time to run, such as 5s")->type_name("TIME");
+  app.add_option("--fault", faults,
+                 "a fault with its moment, such as \"300ms crash n1\" (repeatable); "
+                 "`dsys help faults` has all")
+      ->type_name("FAULT")
+      ->type_size(1)
+      ->allow_extra_args(false);
+  app.add_option("--script", script,
+                 "a step in place of the scenario's script (repeatable, in order); none: no step")
+      ->type_name("STEP")
+      ->type_size(1)
+      ->allow_extra_args(false);
+  app.add_option("--without", absent,
+                 "who takes no part: a client such as c1, or a given part such as s1 (repeatable)")
+      ->type_name("CLIENT")
+      ->type_size(1)
+      ->allow_extra_args(false);
+}
+
+check::RunOptions RunWords::options() const {
+  check::RunOptions run;
+  run.seed = parse_whole("--seed", seed, 0, seed_max);
+  if (!nodes.empty()) {
+    run.nodes = static_cast<unsigned>(parse_whole("--nodes", nodes, 1, 1000));
+  }
+  if (!length.empty()) run.length = run_length();
+  constexpr std::size_t steps_max = 1000;
+  if (faults.size() + script.size() > steps_max) {
+    throw UsageError(fmt::format("--script, --fault: must be {} at most", steps_max));
+  }
+  run.faults = faults;
+  if (!script.empty()) run.script = script_steps();
+  run.absent = absent;
+  return run;
+}
+
+std::vector<std::string> RunWords::script_steps() const {
+  const bool has_none = std::find(script.begin(), script.end(), no_script) != script.end();
+  std::error_code ignored;
+  if (std::filesystem::is_regular_file(script.front(), ignored) && !has_none) {
+    throw UsageError(fmt::format(
+        "--script {}: takes a step, not a file; --scenario FILE runs one (`dsys help scenarios`)",
+        in_quotes(script.front())));
+  }
+  if (!has_none) return script;
+  if (script.size() > 1) {
+    throw UsageError(
+        "--script none: stands alone, for a script without steps; leave it out or "
+        "leave the other steps out");
+  }
+  return {};
+}
+
+Duration RunWords::run_length() const {
+  constexpr Duration longest = 1h;
+  const auto duration = parse_duration(length);
+  if (!duration || *duration <= 0ns || *duration > longest) {
+    throw UsageError(fmt::format("--length {}: must be a time such as 500ms or 5s, at most {}",
+                                 in_quotes(length), to_string(longest)));
+  }
+  return *duration;
+}
+
+void EngineWords::add_to(CLI::App& app, const Problem& problem, const Words& words) {
+  if (problem.engine.empty()) return refuse(problem, words);
+  app.add_option("--engine", options.engine,
+                 fmt::format("{}: on a real one of its own, in real time", problem.engine))
+      ->type_name("NAME[:N]");
+  app.add_option("--endpoints", options.endpoints, "on one that runs already")
+      ->type_name("HOST:PORT");
+}
+
+void EngineWords::take_metrics_port(Words& words) {
+  constexpr std::string_view joined = "--metrics=";
+  const auto is_port = [](std::string_view word) {  // or is meant as one
+    return !word.empty() && (std::all_of(word.begin(), word.end(), is_digit) ||
+                             (word[0] != '-' && word.find(':') != std::string_view::npos));
+  };
+  for (auto word = words.begin(); word != words.end(); ++word) {
+    const bool is_apart = *word == "--metrics" && word + 1 != words.end() && is_port(word[1]);
+    // A flag may be given as 0 or 1.
+    const bool is_joined = word->starts_with(joined) && word->size() > joined.size() + 1 &&
+                           is_port(word->substr(joined.size()));
+    if (!is_apart && !is_joined) continue;
+    options.metrics_port = is_apart ? word[1] : word->substr(joined.size());
+    words.erase(word, word + (is_apart ? 2 : 1));
+    return;
+  }
+}
+
+const LiveVerbs& EngineWords::built_in(const LiveVerbs* live) {
+  if (live != nullptr) return *live;
+  throw UsageError(
+      "the engines were left out when this program was built; `scripts/dsys doctor` in the sources "
+      "adds them");
+}
+
+void EngineWords::refuse(const Problem& problem, const Words& words) {
+  for (const std::string& word : words) {
+    const std::string option = word.substr(0, word.find('='));
+    if (option != "--engine" && option != "--endpoints") continue;
+    if (problem.engine.empty()) {
+      throw UsageError(fmt::format(
+          "{}: {} runs in the simulator only; `dsys doctor` says which problems have an engine",
+          option, problem.name));
+    }
+    throw UsageError(
+        fmt::format("{}: is for demo, break and list, as no seed repeats a real run: dsys {} demo "
+                    "[DIR] --engine {}",
+                    option, problem.name, problem.engine));
+  }
+}
+
+void Pictures::add_to(CLI::App& app) {
+  const std::string group = "To look at";
+  app.add_option("--html", html, "write a page that steps through the run")
+      ->type_name("FILE")
+      ->group(group);
+  app.add_option("--svg", svg, "write a picture, for a slide")->type_name("FILE")->group(group);
+  app.add_flag("--mermaid", mermaid, "print a sequence diagram, for a document")->group(group);
+  app.add_flag("--shiviz", shiviz, "print a log with vector clocks, for ShiViz")->group(group);
+  app.add_option("--from", from, "where these three begin: 300ms, or a step of the page")
+      ->type_name("WHEN")
+      ->group(group);
+  app.add_option("--to", to, "where they end")->type_name("WHEN")->group(group);
+}
+
+void PlayerWords::add_to(CLI::App& app, const Problem& problem) {
+  app.add_option("what", place, "a scenario, or the folder of a program of yours")
+      ->type_name("SCENARIO|DIR");
+  app.add_option("--impl", implementation, "reference, flaw:NAME or exec:CMD")->type_name("IMPL");
+  app.add_option("--exec", exec, "the command that runs a program of yours: as --impl exec:CMD")
+      ->type_name("CMD");
+  if (problem.alternatives.empty()) return;
+  app.add_option(std::string(problem.alternatives_flag), alternative,
+                 fmt::format("{}; without a scenario its own",
+                             fmt::join(names_of(problem.alternatives, &Alternative::name), ", ")))
+      ->type_name("NAME");
+}
+
+void PlayerWords::yield_scenario_file(std::string& scenario) {
+  std::error_code ignored;
+  const bool is_text = place.ends_with(".txt") || place.find(".txt:") != std::string::npos;
+  if (is_text && scenario.empty() && !std::filesystem::is_directory(place, ignored))
+    scenario.swap(place);
+}
+
+std::optional<std::string> PlayerWords::named(const Problem& problem, const CLI::App& app,
+                                              std::string& scenario, Terminal& terminal) const {
+  const bool names_scenario = !place.empty() && find_scenario(problem, place) != nullptr;
+  if (names_scenario && !scenario.empty()) {
+    throw UsageError(
+        fmt::format("{} and --scenario: each name a scenario; give one", in_quotes(place)));
+  }
+  if (names_scenario) scenario = place;
+  const bool names_folder = !place.empty() && !names_scenario;
+  if (!alternative.empty()) {
+    if (names_folder || app.count("--exec") + app.count("--impl") > 0) {
+      throw UsageError(
+          fmt::format("{}: says who plays the nodes, as --impl, --exec and a folder do; "
+                      "give one",
+                      problem.alternatives_flag));
+    }
+    const Alternative& named = alternative_named(problem, alternative);
+    if (scenario.empty()) scenario = named.scenario;
+    return alternative;
+  }
+  if (names_folder + app.count("--exec") + app.count("--impl") > 1) {
+    throw UsageError("a folder, --exec and --impl: each say who plays the nodes; give one");
+  }
+  if (app.count("--exec") > 0) return "exec:" + exec;
+  if (!names_folder) return implementation;
+  check_place(problem);
+  const BuiltProgram program = built_program(problem, place);
+  if (!program.complaint) return program.cast.word();
+  print_complaint(program, terminal);
+  return std::nullopt;
+}
+
+void PlayerWords::check_place(const Problem& problem) const {
+  std::error_code ignored;
+  if (std::filesystem::is_directory(place, ignored)) return;
+  if (!problem.engine.empty() && place.starts_with(problem.engine)) {
+    throw UsageError(fmt::format("{}: the real system is named by --engine {}", in_quotes(place),
+                                 problem.engine));
+  }
+  throw UsageError(fmt::format("{}: is neither a scenario of {} nor a folder; {}", in_quotes(place),
+                               problem.name,
+                               right_name(place, names_of(problem.scenarios, &Scenario::name))));
+}
+
+}  // namespace dsys::cli

@@ -1,0 +1,80 @@
+// The words that say what is run and who plays the nodes: alike in each verb that runs something.
+#pragma once
+
+#include "apps/dsys/parsing.hpp"
+#include "apps/dsys/verbs.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace dsys::cli {
+
+// How many runs are made at once, unless --jobs says otherwise.
+unsigned cores();
+
+// Of --jobs. The result does not depend on it: where the machine has less, it takes longer.
+unsigned jobs_of(const std::string& word);
+
+void add_verdicts_flag(CLI::App& app, VerdictForm& form, const std::string& help);
+
+// The options of a run, as given.
+struct RunWords {
+  std::string seed = "1";
+  std::string nodes;
+  std::string length;
+  Words faults;
+  Words script;
+  Words absent;
+
+  void add_to(CLI::App& app, bool with_seed);
+
+  // Throws UsageError for what is out of bounds.
+  check::RunOptions options() const;
+
+ private:
+  std::vector<std::string> script_steps() const;
+  Duration run_length() const;
+};
+
+// On which real system: --engine, --endpoints, and --metrics with a port.
+struct EngineWords {
+  EngineOptions options;
+
+  // Throws UsageError if the words name an engine, and the problem has none.
+  void add_to(CLI::App& app, const Problem& problem, const Words& words);
+
+  // Takes `--metrics PORT` out of the words: without a port it is a flag, which a scenario may
+  // follow.
+  void take_metrics_port(Words& words);
+
+  // Throws UsageError if the engines were left out of this program.
+  static const LiveVerbs& built_in(const LiveVerbs* live);
+
+  // For a verb that knows virtual time only: throws UsageError if the words name an engine.
+  static void refuse(const Problem& problem, const Words& words);
+};
+
+// Who plays the nodes: a folder with its dsys.json, --exec, --impl, or an alternative of the
+// problem.
+struct PlayerWords {
+  std::string place;  // the word without an option: a scenario, or that folder
+  std::string exec;
+  std::string implementation = "reference";
+  std::string alternative;
+
+  void add_to(CLI::App& app, const Problem& problem);
+
+  // If the word without an option is the file of a scenario, it becomes `scenario`.
+  void yield_scenario_file(std::string& scenario);
+
+  // Sorts out which of them was given. Gives --impl's word for it; nothing if a folder does not
+  // build, which the terminal is told.
+  std::optional<std::string> named(const Problem& problem, const CLI::App& app,
+                                   std::string& scenario, Terminal& terminal) const;
+
+ private:
+  void check_place(const Problem& problem) const;
+};
+
+}  // namespace dsys::cli

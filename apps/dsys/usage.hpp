@@ -1,0 +1,74 @@
+// What the command line takes, as the commands themselves tell it. No second list is kept: a
+// command is called with --help while an Inquiry lives, and gets as far as `parse`, which hands its
+// options over. So a new verb or option is completed, and has its place in the manual, as soon as
+// it is there.
+#pragma once
+
+#include "apps/dsys/command_line.hpp"
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace dsys::cli {
+
+struct OptionUsage {
+  std::string name;   // --seed; empty: a word that stands alone
+  std::string value;  // N, NAME|FILE; empty: it takes none
+  std::string help;
+  bool is_required = false;
+  bool is_repeatable = false;
+};
+
+struct Usage {
+  std::string command;  // dsys raft demo
+  std::string description;
+  std::string footer;  // laid out in lines
+  std::vector<OptionUsage> options;
+};
+
+// While one lives, commands tell about themselves and do nothing.
+struct Inquiry {
+  Inquiry();
+  Inquiry(const Inquiry&) = delete;
+  Inquiry& operator=(const Inquiry&) = delete;
+  ~Inquiry();
+
+  static Inquiry* current();  // null: commands are meant to run
+
+  Words verbs;  // that a VerbWord was compared with
+};
+
+// The word by which a chain of `if`s chooses a command: an inquiry learns what else it could be.
+struct VerbWord : std::string {
+  explicit VerbWord(std::string word) : std::string(std::move(word)) {}
+};
+bool operator==(const VerbWord& word, const char* verb);
+
+struct VerbSummary {
+  std::string name;
+  std::string summary;
+};
+
+// Those of all problems, and its own.
+std::vector<VerbSummary> verb_summaries(const Problem& problem);
+std::vector<std::string_view> help_topic_names();
+
+// The whole command line of this program. A path is the words after `dsys`: {"raft", "demo"}.
+struct Commands {
+  std::span<const PlannedProblem> problems;
+  const Extras& extras;
+  int (*dispatch)(std::span<const PlannedProblem>, const Extras&, Words) = nullptr;
+
+  // None if that is no command, or one that only leads to others.
+  std::optional<Usage> usage_of(Words path) const;
+  // What may follow the path, problems apart.
+  std::vector<VerbSummary> verbs_after(const Words& path) const;
+  // By name or alias; null if there is none in this program.
+  const Problem* problem_of(std::string_view word) const;
+};
+
+}  // namespace dsys::cli
