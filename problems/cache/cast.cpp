@@ -2,7 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/problem/casting.hpp"
-#include "problems/cache/given/operator.hpp"
+#include "problems/cache/environment/operator.hpp"
 
 #include <fmt/format.h>
 

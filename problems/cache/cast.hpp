@@ -1,9 +1,9 @@
 // Who takes part in a scenario: users, applications, caches, the database and an operator.
 #pragma once
 
-#include "problems/cache/given/database.hpp"
-#include "problems/cache/given/prober.hpp"
-#include "problems/cache/given/user.hpp"
+#include "problems/cache/environment/database.hpp"
+#include "problems/cache/environment/prober.hpp"
+#include "problems/cache/environment/user.hpp"
 #include "problems/cache/parts.hpp"
 
 #include <optional>

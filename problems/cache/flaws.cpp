@@ -2,7 +2,7 @@
 
 #include "common/properties/flaw.hpp"
 #include "common/core/hash.hpp"
-#include "problems/cache/given/writing.hpp"
+#include "problems/cache/environment/writing.hpp"
 #include "problems/cache/node.hpp"
 
 #include <algorithm>

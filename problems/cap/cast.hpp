@@ -1,7 +1,7 @@
 // Who takes part in a scenario: the replicas n1, n2, ..., and the clients c1, c2, ...
 #pragma once
 
-#include "problems/cap/given/client.hpp"
+#include "problems/cap/environment/client.hpp"
 #include "problems/cap/parts.hpp"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/casting.hpp"
-#include "problems/hashring/given/conversation.hpp"
+#include "problems/hashring/environment/conversation.hpp"
 #include "problems/hashring/parts.hpp"
 
 #include <fmt/format.h>

@@ -2,9 +2,9 @@
 // and an operator if there are lists to come.
 #include "common/core/error.hpp"
 #include "common/problem/casting.hpp"
-#include "problems/loadbalancer/given/client.hpp"
-#include "problems/loadbalancer/given/operator.hpp"
-#include "problems/loadbalancer/given/server.hpp"
+#include "problems/loadbalancer/environment/client.hpp"
+#include "problems/loadbalancer/environment/operator.hpp"
+#include "problems/loadbalancer/environment/server.hpp"
 #include "problems/loadbalancer/parts.hpp"
 
 #include <cstddef>

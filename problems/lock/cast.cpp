@@ -2,7 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/problem/casting.hpp"
-#include "problems/lock/given/store.hpp"
+#include "problems/lock/environment/store.hpp"
 
 #include <string_view>
 #include <utility>

@@ -1,8 +1,8 @@
 #include "problems/lock/parts.hpp"
 
 #include "common/properties/flaw.hpp"
-#include "problems/lock/given/resource.hpp"
-#include "problems/lock/given/store.hpp"
+#include "problems/lock/environment/resource.hpp"
+#include "problems/lock/environment/store.hpp"
 #include "problems/lock/node.hpp"
 
 #include <fmt/format.h>

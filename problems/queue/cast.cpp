@@ -2,10 +2,10 @@
 
 #include "common/core/error.hpp"
 #include "common/problem/casting.hpp"
-#include "problems/queue/given/outbox.hpp"
-#include "problems/queue/given/reader.hpp"
-#include "problems/queue/given/transactions.hpp"
-#include "problems/queue/given/work_queue.hpp"
+#include "problems/queue/environment/outbox.hpp"
+#include "problems/queue/environment/reader.hpp"
+#include "problems/queue/environment/transactions.hpp"
+#include "problems/queue/environment/work_queue.hpp"
 #include "problems/queue/node.hpp"
 
 #include <fmt/format.h>

@@ -1,10 +1,10 @@
 // Who takes part in a scenario. The end of cast.cpp says what each part of a play means.
 #pragma once
 
-#include "problems/queue/given/client.hpp"
-#include "problems/queue/given/controller.hpp"
-#include "problems/queue/given/coordinator.hpp"
-#include "problems/queue/given/store.hpp"
+#include "problems/queue/environment/client.hpp"
+#include "problems/queue/environment/controller.hpp"
+#include "problems/queue/environment/coordinator.hpp"
+#include "problems/queue/environment/store.hpp"
 #include "problems/queue/parts.hpp"
 
 #include <cstdint>

@@ -2,9 +2,9 @@
 
 #include "common/properties/flaw.hpp"
 #include "common/core/hash.hpp"
-#include "problems/queue/given/outbox.hpp"
-#include "problems/queue/given/transactions.hpp"
-#include "problems/queue/given/work_queue.hpp"
+#include "problems/queue/environment/outbox.hpp"
+#include "problems/queue/environment/transactions.hpp"
+#include "problems/queue/environment/work_queue.hpp"
 #include "problems/queue/node.hpp"
 
 #include <algorithm>

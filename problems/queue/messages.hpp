@@ -7,7 +7,7 @@
 
 #include "common/core/context.hpp"
 #include "common/core/describe.hpp"
-#include "problems/queue/given/beside.hpp"
+#include "problems/queue/environment/beside.hpp"
 #include "problems/queue/log_record.hpp"
 
 #include <cstdint>

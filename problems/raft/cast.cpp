@@ -2,8 +2,8 @@
 // c1, c2, ... and the operators o1, o2, ...
 #include "common/core/error.hpp"
 #include "common/problem/casting.hpp"
-#include "problems/raft/given/clients.hpp"
-#include "problems/raft/given/puppet.hpp"
+#include "problems/raft/environment/clients.hpp"
+#include "problems/raft/environment/scripted_peer.hpp"
 #include "problems/raft/parts.hpp"
 
 #include <fmt/format.h>

@@ -2,9 +2,9 @@
 
 #include "common/core/error.hpp"
 #include "common/problem/casting.hpp"
-#include "problems/service/given/database.hpp"
-#include "problems/service/given/puppet.hpp"
-#include "problems/service/given/reader.hpp"
+#include "problems/service/environment/database.hpp"
+#include "problems/service/environment/scripted_peer.hpp"
+#include "problems/service/environment/reader.hpp"
 
 #include <string>
 #include <utility>

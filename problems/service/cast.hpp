@@ -1,8 +1,8 @@
 // Who takes part in a scenario: a registry, callers, the instances of `stock`, and who asks them.
 #pragma once
 
-#include "problems/service/given/user.hpp"
-#include "problems/service/given/visitor.hpp"
+#include "problems/service/environment/user.hpp"
+#include "problems/service/environment/visitor.hpp"
 #include "problems/service/parts.hpp"
 
 #include <cstdint>

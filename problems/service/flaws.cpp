@@ -1,7 +1,7 @@
 #include "problems/service/parts.hpp"
 
 #include "common/properties/flaw.hpp"
-#include "problems/service/given/provider.hpp"
+#include "problems/service/environment/provider.hpp"
 #include "problems/service/node.hpp"
 #include "problems/service/registry.hpp"
 

@@ -2,7 +2,7 @@
 // s1, s2, ... of a saga; and the clients c1, c2, ...
 #pragma once
 
-#include "problems/transactions/given/client.hpp"
+#include "problems/transactions/environment/client.hpp"
 #include "problems/transactions/parts.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "problems/transactions/parts.hpp"
 
 #include "common/properties/flaw.hpp"
-#include "problems/transactions/given/service.hpp"
+#include "problems/transactions/environment/service.hpp"
 #include "problems/transactions/node.hpp"
 #include "problems/transactions/saga.hpp"
 #include "problems/transactions/three_phase.hpp"

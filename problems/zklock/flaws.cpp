@@ -1,9 +1,9 @@
 #include "problems/zklock/parts.hpp"
 
 #include "common/properties/flaw.hpp"
-#include "problems/zklock/given/resource.hpp"
-#include "problems/zklock/given/store.hpp"
-#include "problems/zklock/given/tree.hpp"
+#include "problems/zklock/environment/resource.hpp"
+#include "problems/zklock/environment/store.hpp"
+#include "problems/zklock/environment/tree.hpp"
 #include "problems/zklock/node.hpp"
 
 #include <algorithm>

@@ -4,8 +4,8 @@
 
 #include "common/core/context.hpp"
 #include "common/core/describe.hpp"
-#include "problems/zklock/given/api.hpp"
-#include "problems/zklock/given/peers.hpp"
+#include "problems/zklock/environment/api.hpp"
+#include "problems/zklock/environment/peers.hpp"
 
 #include <cstdint>
 #include <string>

@@ -1,6 +1,6 @@
 // Events of a five-server Raft world a second, without a trace and with every property watching.
 #include "common/properties/run.hpp"
-#include "problems/raft/given/clients.hpp"
+#include "problems/raft/environment/clients.hpp"
 #include "problems/raft/node.hpp"
 #include "problems/raft/parts.hpp"
 #include "tests/bench/worlds.hpp"

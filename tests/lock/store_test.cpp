@@ -1,6 +1,6 @@
 // The store against what etcd promises, and the resource.
-#include "problems/lock/given/store.hpp"
-#include "problems/lock/given/resource.hpp"
+#include "problems/lock/environment/store.hpp"
+#include "problems/lock/environment/resource.hpp"
 #include "tests/problem/bench.hpp"
 
 #include <string>

@@ -1,6 +1,6 @@
 // The registry, the caller and the given instance, one act at a time.
 #include "problems/service/node.hpp"
-#include "problems/service/given/provider.hpp"
+#include "problems/service/environment/provider.hpp"
 #include "problems/service/registry.hpp"
 #include "tests/problem/bench.hpp"
 #include "tests/service/names.hpp"

@@ -1,5 +1,5 @@
 // What the ensemble keeps, transaction by transaction.
-#include "problems/zklock/given/tree.hpp"
+#include "problems/zklock/environment/tree.hpp"
 
 #include "tests/zklock/names.hpp"
 

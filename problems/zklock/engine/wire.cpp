@@ -1,7 +1,7 @@
 #include "problems/zklock/engine/wire.hpp"
 
 #include "common/net/bytes.hpp"
-#include "problems/zklock/given/tree.hpp"
+#include "problems/zklock/environment/tree.hpp"
 
 #include <algorithm>
 #include <utility>

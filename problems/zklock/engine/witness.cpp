@@ -1,6 +1,6 @@
 #include "problems/zklock/engine/witness.hpp"
 
-#include "problems/zklock/given/tree.hpp"
+#include "problems/zklock/environment/tree.hpp"
 #include "problems/zklock/rules.hpp"
 
 #include <fmt/format.h>

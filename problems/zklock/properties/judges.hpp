@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/properties/checker_support.hpp"
-#include "problems/zklock/given/tree.hpp"
+#include "problems/zklock/environment/tree.hpp"
 #include "problems/zklock/parts.hpp"
 #include "problems/zklock/rules.hpp"
 
