@@ -1,7 +1,7 @@
 #include "problems/cache/parts.hpp"
 
-#include "problems/cache/exhibit/metrics.hpp"
-#include "problems/cache/exhibit/verbs.hpp"
+#include "problems/cache/commands/metrics.hpp"
+#include "problems/cache/commands/commands.hpp"
 
 namespace dsys::cache {
 namespace {

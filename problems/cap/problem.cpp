@@ -1,6 +1,6 @@
 #include "problems/cap/parts.hpp"
 
-#include "problems/cap/exhibit/sides.hpp"
+#include "problems/cap/commands/sides.hpp"
 
 namespace dsys::cap {
 

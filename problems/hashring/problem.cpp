@@ -1,8 +1,8 @@
 #include "problems/hashring/parts.hpp"
 
 #include "common/formats/table/reader.hpp"
-#include "problems/hashring/exhibit/exhibit.hpp"
-#include "problems/hashring/exhibit/show.hpp"
+#include "problems/hashring/commands/commands.hpp"
+#include "problems/hashring/commands/show.hpp"
 
 #include <string>
 

@@ -1,6 +1,6 @@
 #include "problems/loadbalancer/parts.hpp"
 
-#include "problems/loadbalancer/exhibit/exhibit.hpp"
+#include "problems/loadbalancer/commands/commands.hpp"
 
 namespace dsys::loadbalancer {
 

@@ -1,6 +1,6 @@
 #include "problems/queue/parts.hpp"
 
-#include "problems/queue/exhibit/verbs.hpp"
+#include "problems/queue/commands/commands.hpp"
 
 namespace dsys::queue {
 namespace {

@@ -1,9 +1,9 @@
 #include "problems/service/parts.hpp"
 
 #include "common/properties/checker_support.hpp"
-#include "problems/service/exhibit/grpc.hpp"
-#include "problems/service/exhibit/metrics.hpp"
-#include "problems/service/exhibit/storm.hpp"
+#include "problems/service/commands/grpc.hpp"
+#include "problems/service/commands/metrics.hpp"
+#include "problems/service/commands/storm.hpp"
 
 namespace dsys::service {
 namespace {

@@ -1,7 +1,7 @@
 #include "problems/transactions/parts.hpp"
 
-#include "problems/transactions/exhibit/bill.hpp"
-#include "problems/transactions/exhibit/verbs.hpp"
+#include "problems/transactions/commands/bill.hpp"
+#include "problems/transactions/commands/commands.hpp"
 
 #include <memory>
 

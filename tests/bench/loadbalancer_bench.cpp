@@ -1,8 +1,8 @@
 // What a pick costs, with 5 backends and with 1,000; the pool that threads share; and how many
 // requests a second the comparison of `dsys lb` simulates (`items`).
-#include "problems/loadbalancer/exhibit/affinity.hpp"
-#include "problems/loadbalancer/exhibit/load.hpp"
-#include "problems/loadbalancer/exhibit/shared_pool.hpp"
+#include "problems/loadbalancer/commands/affinity.hpp"
+#include "problems/loadbalancer/commands/load.hpp"
+#include "problems/loadbalancer/commands/shared_pool.hpp"
 
 #include <benchmark/benchmark.h>
 

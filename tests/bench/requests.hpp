@@ -3,8 +3,8 @@
 
 #include "common/core/hash.hpp"
 #include "common/core/random.hpp"
-#include "problems/cache/exhibit/made_trace.hpp"
-#include "problems/cache/exhibit/request.hpp"
+#include "problems/cache/commands/made_trace.hpp"
+#include "problems/cache/commands/request.hpp"
 
 #include <cstddef>
 #include <cstdint>

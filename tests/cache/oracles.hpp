@@ -2,7 +2,7 @@
 // are searched from one end to the other.
 #pragma once
 
-#include "problems/cache/exhibit/tiny_lfu.hpp"
+#include "problems/cache/commands/tiny_lfu.hpp"
 
 #include <algorithm>
 #include <cstdint>

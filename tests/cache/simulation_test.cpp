@@ -1,10 +1,10 @@
 // Traces in every form, and what simulations of them say.
-#include "problems/cache/exhibit/simulation.hpp"
+#include "problems/cache/commands/simulation.hpp"
 
 #include "common/core/error.hpp"
 #include "common/core/hash.hpp"
-#include "problems/cache/exhibit/made_trace.hpp"
-#include "problems/cache/exhibit/optimum.hpp"
+#include "problems/cache/commands/made_trace.hpp"
+#include "problems/cache/commands/optimum.hpp"
 #include "tests/saved_file.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // The opening screen: no store is right and answers everywhere.
-#include "problems/cap/exhibit/sides.hpp"
+#include "problems/cap/commands/sides.hpp"
 
 #include "common/core/error.hpp"
 #include "common/terminal/terminal.hpp"

@@ -1,4 +1,4 @@
-#include "problems/hashring/exhibit/balance.hpp"
+#include "problems/hashring/commands/balance.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
 // What `dsys hashring` shows, and what it says about wrong options.
-#include "problems/hashring/exhibit/exhibit.hpp"
+#include "problems/hashring/commands/commands.hpp"
 
 #include "common/core/error.hpp"
-#include "problems/hashring/exhibit/measure.hpp"
-#include "problems/hashring/exhibit/show.hpp"
+#include "problems/hashring/commands/measure.hpp"
+#include "problems/hashring/commands/show.hpp"
 
 #include <doctest/doctest.h>
 #include <unistd.h>

@@ -2,8 +2,8 @@
 
 #include "common/core/assert.hpp"
 #include "common/core/hash.hpp"
-#include "problems/hashring/exhibit/balance.hpp"
-#include "problems/hashring/exhibit/published.hpp"
+#include "problems/hashring/commands/balance.hpp"
+#include "problems/hashring/commands/published.hpp"
 #include "tests/hashring/rings.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 // Rings as the tests make them, and whom they give the keys.
 #pragma once
 
-#include "problems/hashring/exhibit/balance.hpp"
+#include "problems/hashring/commands/balance.hpp"
 #include "problems/hashring/ring.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 #include "problems/hashring/rules.hpp"
 
 #include "common/core/assert.hpp"
-#include "problems/hashring/exhibit/balance.hpp"
+#include "problems/hashring/commands/balance.hpp"
 #include "problems/hashring/parts.hpp"
 #include "problems/hashring/ring.hpp"
 #include "tests/hashring/rings.hpp"

@@ -1,8 +1,8 @@
 // What the exhibit measures, beside queueing theory and the facts that others have simulated.
-#include "problems/loadbalancer/exhibit/exhibit.hpp"
+#include "problems/loadbalancer/commands/commands.hpp"
 
 #include "common/core/error.hpp"
-#include "problems/loadbalancer/exhibit/theory.hpp"
+#include "problems/loadbalancer/commands/theory.hpp"
 #include "tests/sanitized.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 // The policies as a library: what each picks, and how often.
 #include "problems/loadbalancer/policies.hpp"
 
-#include "problems/loadbalancer/exhibit/affinity.hpp"
+#include "problems/loadbalancer/commands/affinity.hpp"
 
 #include <doctest/doctest.h>
 

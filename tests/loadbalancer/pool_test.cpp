@@ -1,5 +1,5 @@
 // The pool for many threads. `scripts/check thread` runs it under the thread sanitizer.
-#include "problems/loadbalancer/exhibit/shared_pool.hpp"
+#include "problems/loadbalancer/commands/shared_pool.hpp"
 
 #include "tests/sanitized.hpp"
 

@@ -1,5 +1,5 @@
 // What stays of a log on a disk.
-#include "problems/queue/exhibit/segments.hpp"
+#include "problems/queue/commands/segments.hpp"
 
 #include <doctest/doctest.h>
 

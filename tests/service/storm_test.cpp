@@ -1,9 +1,9 @@
 // The opening screen: retries keep a system down, at the loads at which the theory says so.
-#include "problems/service/exhibit/storm.hpp"
+#include "problems/service/commands/storm.hpp"
 
 #include "common/core/error.hpp"
 #include "common/terminal/terminal.hpp"
-#include "problems/service/exhibit/storm_systems.hpp"
+#include "problems/service/commands/storm_systems.hpp"
 #include "tests/sanitized.hpp"
 
 #include <doctest/doctest.h>

@@ -2,7 +2,7 @@
 // properties, which judge.
 #pragma once
 
-#include "problems/hashring/exhibit/balance.hpp"
+#include "problems/hashring/commands/balance.hpp"
 #include "problems/hashring/messages.hpp"
 
 #include <cstdint>
