@@ -20,7 +20,7 @@ namespace {
 
 std::vector<Statement> lines_of_book(const problem::Problem& problem) {
   return statements_of(kept_for_ever(fmt::format("problems/{}/stories.txt", problem.name)),
-                       text_of(problem.files, "stories.txt"));
+                       text_of(problem.files, "harness/stories.txt"));
 }
 
 // "EVENT", "last EVENT" or "3rd EVENT"

@@ -46,7 +46,7 @@ std::vector<std::string> unread_heads(const Problem& problem,
 }
 
 std::size_t questions_of(const Problem& problem) {
-  const std::string_view text = text_of(problem.files, "quiz.json");
+  const std::string_view text = text_of(problem.files, "harness/quiz.json");
   if (text.empty()) return 0;
   return study::read_quiz({.name = "quiz.json", .text = text, .reading = problem.reading}).size();
 }

@@ -1,6 +1,6 @@
 // Events of a whole log a second: three brokers, six partitions, three consumers and two producers
 // that have always something to do, with nobody watching.
-#include "problems/queue/cast.hpp"
+#include "problems/queue/harness/participants.hpp"
 #include "tests/bench/worlds.hpp"
 
 #include <benchmark/benchmark.h>

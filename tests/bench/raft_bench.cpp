@@ -2,7 +2,7 @@
 #include "common/properties/run.hpp"
 #include "problems/raft/environment/clients.hpp"
 #include "problems/raft/node.hpp"
-#include "problems/raft/parts.hpp"
+#include "problems/raft/harness/parts.hpp"
 #include "tests/bench/worlds.hpp"
 
 #include <benchmark/benchmark.h>

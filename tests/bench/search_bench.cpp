@@ -2,7 +2,7 @@
 // with 7 managers, and 61 million states with 10; the explorer adds nodes, messages and properties.
 #include "common/model_checker/explorer.hpp"
 #include "common/model_checker/breadth_first_search.hpp"
-#include "problems/raft/parts.hpp"
+#include "problems/raft/harness/parts.hpp"
 #include "tests/common/two_phase_commit.hpp"
 
 #include <benchmark/benchmark.h>

@@ -1,5 +1,5 @@
 // Judges before events made by hand: those that no flaw breaks, and the limits of the others.
-#include "problems/cache/parts.hpp"
+#include "problems/cache/harness/parts.hpp"
 
 #include "tests/cache/names.hpp"
 #include "tests/problem/court.hpp"

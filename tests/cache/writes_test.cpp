@@ -1,4 +1,4 @@
-#include "problems/cache/parts.hpp"
+#include "problems/cache/harness/parts.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

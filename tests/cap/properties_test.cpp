@@ -1,6 +1,6 @@
 // The judges themselves, on hand-made events: each must say no when it should, and only then.
 #include "apps/dsys/verbs.hpp"
-#include "problems/cap/parts.hpp"
+#include "problems/cap/harness/parts.hpp"
 #include "tests/problem/court.hpp"
 #include "tests/problem/names.hpp"
 

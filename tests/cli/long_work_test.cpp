@@ -1,7 +1,7 @@
 // Commands that take long or print much: their memory, their progress, what they leave behind.
 #include "apps/dsys/output/check_progress.hpp"
 #include "common/starter_kits/kit.hpp"
-#include "problems/raft/parts.hpp"
+#include "problems/raft/harness/parts.hpp"
 #include "tests/cli/program.hpp"
 #include "tests/sanitized.hpp"
 

@@ -4,7 +4,7 @@
 #include "common/core/text.hpp"
 #include "common/problem/rubric_text.hpp"
 #include "common/problem/scenario_text.hpp"
-#include "problems/cap/parts.hpp"
+#include "problems/cap/harness/parts.hpp"
 #include "tests/cli/program.hpp"
 #include "tests/saved_file.hpp"
 

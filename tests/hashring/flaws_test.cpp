@@ -1,4 +1,4 @@
-#include "problems/hashring/parts.hpp"
+#include "problems/hashring/harness/parts.hpp"
 
 #include "tests/problem/standard.hpp"
 

@@ -1,5 +1,5 @@
 // The judges themselves, on hand-made events: each must say no when it should, and only then.
-#include "problems/hashring/parts.hpp"
+#include "problems/hashring/harness/parts.hpp"
 #include "tests/problem/court.hpp"
 #include "tests/problem/names.hpp"
 

@@ -3,7 +3,7 @@
 
 #include "common/core/assert.hpp"
 #include "problems/hashring/commands/balance.hpp"
-#include "problems/hashring/parts.hpp"
+#include "problems/hashring/harness/parts.hpp"
 #include "problems/hashring/ring.hpp"
 #include "tests/hashring/rings.hpp"
 

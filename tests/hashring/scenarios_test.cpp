@@ -1,5 +1,5 @@
 // The reference when things go wrong at random, and what the stories of some scenarios tell.
-#include "problems/hashring/parts.hpp"
+#include "problems/hashring/harness/parts.hpp"
 
 #include "tests/problem/standard.hpp"
 

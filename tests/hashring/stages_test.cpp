@@ -1,5 +1,5 @@
 // A learner who has come to a stage, and left what is behind it as it was, has all points so far.
-#include "problems/hashring/parts.hpp"
+#include "problems/hashring/harness/parts.hpp"
 
 #include "common/grading/scoring.hpp"
 #include "tests/problem/standard.hpp"

@@ -1,5 +1,5 @@
 // The judges themselves, on hand-made events: each must say no when it should, and only then.
-#include "problems/loadbalancer/parts.hpp"
+#include "problems/loadbalancer/harness/parts.hpp"
 #include "tests/problem/court.hpp"
 #include "tests/problem/names.hpp"
 

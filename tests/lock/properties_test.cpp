@@ -1,5 +1,5 @@
 // The judges themselves, on hand-made events.
-#include "problems/lock/parts.hpp"
+#include "problems/lock/harness/parts.hpp"
 
 #include "tests/problem/court.hpp"
 #include "tests/problem/names.hpp"

@@ -1,5 +1,5 @@
 // The reference under every scenario, a few seeds each; scripts/check runs ten thousand.
-#include "problems/lock/parts.hpp"
+#include "problems/lock/harness/parts.hpp"
 
 #include "tests/problem/standard.hpp"
 

@@ -1,5 +1,5 @@
 // Judges at the moments that matter: what comes back, comes twice, or is never answered.
-#include "problems/queue/parts.hpp"
+#include "problems/queue/harness/parts.hpp"
 
 #include "tests/problem/court.hpp"
 #include "tests/queue/names.hpp"

@@ -1,5 +1,5 @@
 // Judges before events made by hand: those that no flaw breaks, and the limits of the others.
-#include "problems/queue/parts.hpp"
+#include "problems/queue/harness/parts.hpp"
 
 #include "tests/problem/court.hpp"
 #include "tests/queue/names.hpp"

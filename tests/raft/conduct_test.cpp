@@ -1,5 +1,5 @@
 // The judges that tell a program's server from a puppet, on hand-made events: n1 is the program.
-#include "problems/raft/parts.hpp"
+#include "problems/raft/harness/parts.hpp"
 
 #include "tests/problem/names.hpp"
 

@@ -1,5 +1,5 @@
 // The reference under every scenario, a few seeds each; scripts/check runs ten thousand.
-#include "problems/raft/parts.hpp"
+#include "problems/raft/harness/parts.hpp"
 
 #include "tests/problem/standard.hpp"
 #include "tests/sanitized.hpp"

@@ -1,6 +1,6 @@
 // The judges before made-up events: what no flaw does, and what a right program may do although
 // the reference does not.
-#include "problems/service/parts.hpp"
+#include "problems/service/harness/parts.hpp"
 #include "tests/problem/court.hpp"
 #include "tests/service/names.hpp"
 

@@ -56,7 +56,7 @@ std::string complaint_with(const std::string& member, const json& value) {
 
 std::vector<study::Question> quiz_of(const problem::Problem& problem) {
   return study::read_quiz({.name = problem.name,
-                           .text = text_of(problem.files, "quiz.json"),
+                           .text = text_of(problem.files, "harness/quiz.json"),
                            .reading = problem.reading});
 }
 
@@ -237,7 +237,7 @@ TEST_CASE("every problem that is here has a quiz of 15 questions or more, in pla
     if (planned.problem == nullptr) continue;
     CAPTURE(planned.name);
     CHECK(quiz_of(planned.problem()).size() >= 15);
-    const std::string_view text = text_of(planned.problem().files, "quiz.json");
+    const std::string_view text = text_of(planned.problem().files, "harness/quiz.json");
     CHECK(
         std::all_of(text.begin(), text.end(), [](unsigned char letter) { return letter < 0x80; }));
   }

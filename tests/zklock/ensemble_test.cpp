@@ -1,5 +1,5 @@
 // The ensemble keeps ZooKeeper's word, seen by clients that do what they are told.
-#include "problems/zklock/parts.hpp"
+#include "problems/zklock/harness/parts.hpp"
 #include "tests/problem/standard.hpp"
 #include "tests/zklock/names.hpp"
 

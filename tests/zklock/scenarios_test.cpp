@@ -1,7 +1,7 @@
 // The reference under every scenario, a few seeds each; scripts/check runs many more.
-#include "problems/zklock/parts.hpp"
+#include "problems/zklock/harness/parts.hpp"
 
-#include "problems/zklock/cast.hpp"
+#include "problems/zklock/harness/participants.hpp"
 #include "tests/problem/standard.hpp"
 
 #include <fmt/format.h>

@@ -72,7 +72,7 @@ struct ProblemScore {
 
 void add_cards(Deck& deck, const Problem& problem) {
   const std::string file = fmt::format("quiz.json of {}", problem.name);
-  const std::string_view text = text_of(problem.files, "quiz.json");
+  const std::string_view text = text_of(problem.files, "harness/quiz.json");
   if (text.empty()) return;
   for (study::Question& one :
        study::read_quiz({.name = file, .text = text, .reading = problem.reading})) {

@@ -99,7 +99,7 @@ struct KitHandler {
 
 std::vector<KitHandler> handlers_of(const Problem& problem) {
   const Handlers handlers =
-      read_handlers(text_of(problem.files, "handlers.txt"), problem.protocol(), kit_languages());
+      read_handlers(text_of(problem.files, "harness/handlers.txt"), problem.protocol(), kit_languages());
   std::vector<KitHandler> all;
   std::string section;
   for (const Statement& one : handlers.statements) {

@@ -92,7 +92,7 @@ std::vector<KitFile> files_of(const Problem& problem, const std::string& languag
   const std::string_view messages = text_of(bridge::embedded_files, folder + "messages.template");
   const std::string_view node = text_of(bridge::embedded_files, folder + "node.template");
   const Handlers handlers =
-      read_handlers(text_of(problem.files, "handlers.txt"), problem.protocol(), kit_languages());
+      read_handlers(text_of(problem.files, "harness/handlers.txt"), problem.protocol(), kit_languages());
   const KitFile first_file = first_file_of(problem, handlers, language, Language{messages, node});
   const KitFile declarations = declare_types(problem, messages);
   std::vector<KitFile> kit{first_file};

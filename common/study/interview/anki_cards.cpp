@@ -105,7 +105,7 @@ void add_follow_ups(std::vector<FlashCard>& cards, const Problem& problem, const
 
 std::vector<FlashCard> cards_of(const Problem& problem) {
   std::vector<FlashCard> cards;
-  if (const std::string_view quiz = text_of(problem.files, "quiz.json"); !quiz.empty()) {
+  if (const std::string_view quiz = text_of(problem.files, "harness/quiz.json"); !quiz.empty()) {
     for (const study::Question& question :
          study::read_quiz({.name = problem.name, .text = quiz, .reading = problem.reading})) {
       cards.push_back(quiz_card(problem, question));

@@ -149,7 +149,7 @@ class Subject {
   }
 
   bool needs_quiz() const {
-    const std::string_view text = text_of(problem_->files, "quiz.json");
+    const std::string_view text = text_of(problem_->files, "harness/quiz.json");
     if (text.empty()) return false;
     const auto all = study::read_quiz({.name = name(), .text = text, .reading = problem_->reading});
     Score known{.points = 0, .of = static_cast<unsigned>(all.size())};

@@ -3,7 +3,7 @@
 #include "common/terminal/terminal.hpp"
 #include "common/trace/value_text.hpp"
 #include "problems/cache/commands/commands.hpp"
-#include "problems/cache/parts.hpp"
+#include "problems/cache/harness/parts.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

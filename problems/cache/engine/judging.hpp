@@ -3,7 +3,7 @@
 // holds.
 #pragma once
 
-#include "problems/cache/parts.hpp"
+#include "problems/cache/harness/parts.hpp"
 
 #include <cstdint>
 #include <vector>

@@ -1,6 +1,6 @@
 #include "problems/cache/engine/scenarios.hpp"
 
-#include "problems/cache/cast.hpp"
+#include "problems/cache/harness/participants.hpp"
 
 #include <cstdint>
 #include <string>

@@ -1,7 +1,7 @@
 // Scenarios for a real Redis, slow enough to be watched. Applications are under test in all.
 #pragma once
 
-#include "problems/cache/parts.hpp"
+#include "problems/cache/harness/parts.hpp"
 
 namespace dsys::cache {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/properties/checker_support.hpp"
-#include "problems/cache/parts.hpp"
+#include "problems/cache/harness/parts.hpp"
 
 #include <algorithm>
 #include <array>

@@ -3,7 +3,7 @@
 #include "common/core/numbers.hpp"
 #include "common/terminal/terminal.hpp"
 #include "common/trace/value_text.hpp"
-#include "problems/cap/cast.hpp"
+#include "problems/cap/harness/participants.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

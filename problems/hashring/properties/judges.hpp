@@ -6,7 +6,7 @@
 #pragma once
 
 #include "common/properties/checker_support.hpp"
-#include "problems/hashring/parts.hpp"
+#include "problems/hashring/harness/parts.hpp"
 #include "problems/hashring/properties/seen.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 //
 // service.cpp has HR-S9 and HR-S10, circle.cpp HR-S11 and HR-S12, answers.cpp HR-S13 to HR-S17,
 // quality.cpp HR-Q1 to HR-Q3 and the sometimes-properties.
-#include "problems/hashring/parts.hpp"
+#include "problems/hashring/harness/parts.hpp"
 
 #include "problems/hashring/properties/judges.hpp"
 #include "problems/hashring/properties/oracle.hpp"

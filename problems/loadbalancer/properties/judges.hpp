@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/properties/checker_support.hpp"
-#include "problems/loadbalancer/parts.hpp"
+#include "problems/loadbalancer/harness/parts.hpp"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 #include "problems/lock/engine/engine.hpp"
 
-#include "problems/lock/cast.hpp"
+#include "problems/lock/harness/participants.hpp"
 #include "problems/lock/engine/store_seat.hpp"
 
 #include <memory>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/properties/checker_support.hpp"
-#include "problems/lock/parts.hpp"
+#include "problems/lock/harness/parts.hpp"
 #include "problems/lock/properties/trouble.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 // tell: keys and leases with their revisions, and what each client reports.
 //
 // fencing.cpp has LK-S2 and LK-S8, which are about the resource; liveness.cpp has the rest.
-#include "problems/lock/parts.hpp"
+#include "problems/lock/harness/parts.hpp"
 #include "problems/lock/properties/judges.hpp"
 
 #include <fmt/format.h>

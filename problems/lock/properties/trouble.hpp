@@ -4,7 +4,7 @@
 
 #include "common/properties/checker_support.hpp"
 #include "common/core/time.hpp"
-#include "problems/lock/parts.hpp"
+#include "problems/lock/harness/parts.hpp"
 
 #include <algorithm>
 #include <charconv>

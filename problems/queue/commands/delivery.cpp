@@ -5,7 +5,7 @@
 #include "common/core/numbers.hpp"
 #include "common/terminal/terminal.hpp"
 #include "common/trace/value_text.hpp"
-#include "problems/queue/cast.hpp"
+#include "problems/queue/harness/participants.hpp"
 #include "problems/queue/commands/commands.hpp"
 
 #include <fmt/format.h>

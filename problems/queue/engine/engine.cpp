@@ -4,7 +4,7 @@
 #include "problems/queue/engine/controller_seat.hpp"
 #include "problems/queue/engine/group_seat.hpp"
 #include "problems/queue/engine/scenarios.hpp"
-#include "problems/queue/parts.hpp"
+#include "problems/queue/harness/parts.hpp"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 #include "problems/queue/engine/scenarios.hpp"
 
-#include "problems/queue/cast.hpp"
+#include "problems/queue/harness/participants.hpp"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 // cannot keep up with that, so the nodes' clocks and the scripts run five times slower.
 #pragma once
 
-#include "problems/queue/parts.hpp"
+#include "problems/queue/harness/parts.hpp"
 
 #include <optional>
 #include <string_view>

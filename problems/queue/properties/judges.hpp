@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/properties/checker_support.hpp"
-#include "problems/queue/parts.hpp"
+#include "problems/queue/harness/parts.hpp"
 
 #include <algorithm>
 #include <cstdint>

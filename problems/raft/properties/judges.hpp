@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/properties/checker_support.hpp"
-#include "problems/raft/parts.hpp"
+#include "problems/raft/harness/parts.hpp"
 #include "problems/raft/state_machine.hpp"
 
 #include <algorithm>

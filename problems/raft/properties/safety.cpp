@@ -4,7 +4,7 @@
 // elections.cpp and promises.cpp have RF-S11 to RF-S20, liveness.cpp RF-L1 to RF-L3 and the
 // sometimes-properties, leadership.cpp RF-L4 to RF-L6, timing.cpp RF-L7 to RF-L9, candidacy.cpp
 // RF-L10 and RF-L11.
-#include "problems/raft/parts.hpp"
+#include "problems/raft/harness/parts.hpp"
 
 #include "problems/raft/properties/judges.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "problems/service/engine/registry_seat.hpp"
 #include "problems/service/engine/scenarios.hpp"
-#include "problems/service/parts.hpp"
+#include "problems/service/harness/parts.hpp"
 
 #include <algorithm>
 #include <memory>

@@ -1,6 +1,6 @@
 #include "problems/service/engine/scenarios.hpp"
 
-#include "problems/service/cast.hpp"
+#include "problems/service/harness/participants.hpp"
 
 #include <cstdint>
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "common/properties/checker_support.hpp"
-#include "problems/service/parts.hpp"
+#include "problems/service/harness/parts.hpp"
 
 #include <map>
 #include <optional>

@@ -1,7 +1,7 @@
 // What a run of the bank costs, by whichever protocol, counted from what happens.
 #pragma once
 
-#include "problems/transactions/parts.hpp"
+#include "problems/transactions/harness/parts.hpp"
 
 #include <cstdint>
 #include <map>

@@ -4,7 +4,7 @@
 #include "common/core/numbers.hpp"
 #include "common/terminal/terminal.hpp"
 #include "common/trace/value_text.hpp"
-#include "problems/transactions/cast.hpp"
+#include "problems/transactions/harness/participants.hpp"
 #include "problems/transactions/commands/bill.hpp"
 #include "problems/transactions/commands/commands.hpp"
 

@@ -6,7 +6,7 @@
 #include "common/core/numbers.hpp"
 #include "common/terminal/terminal.hpp"
 #include "common/trace/value_text.hpp"
-#include "problems/transactions/cast.hpp"
+#include "problems/transactions/harness/participants.hpp"
 #include "problems/transactions/commands/commands.hpp"
 
 #include <fmt/format.h>

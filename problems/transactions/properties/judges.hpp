@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/properties/checker_support.hpp"
-#include "problems/transactions/parts.hpp"
+#include "problems/transactions/harness/parts.hpp"
 
 #include <algorithm>
 #include <array>

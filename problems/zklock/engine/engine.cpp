@@ -1,6 +1,6 @@
 #include "problems/zklock/engine/engine.hpp"
 
-#include "problems/zklock/cast.hpp"
+#include "problems/zklock/harness/participants.hpp"
 #include "problems/zklock/engine/allowances.hpp"
 #include "problems/zklock/engine/seat.hpp"
 #include "problems/zklock/properties/judges.hpp"

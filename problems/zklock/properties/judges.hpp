@@ -3,7 +3,7 @@
 
 #include "common/properties/checker_support.hpp"
 #include "problems/zklock/environment/tree.hpp"
-#include "problems/zklock/parts.hpp"
+#include "problems/zklock/harness/parts.hpp"
 #include "problems/zklock/rules.hpp"
 
 #include <algorithm>

@@ -1,0 +1,49 @@
+#include "problems/cache/harness/parts.hpp"
+
+#include "problems/cache/commands/metrics.hpp"
+#include "problems/cache/commands/commands.hpp"
+
+namespace dsys::cache {
+namespace {
+
+// A user's operation is a read or a write, from its sending to the arrival of the answer.
+check::OperationMark mark_operation(const Event& event) {
+  const bool is_asked =
+      message_of<ReadRequest>(event) != nullptr || message_of<WriteRequest>(event) != nullptr;
+  if (event.kind == EventKind::send && is_asked) return check::OperationMark::begins;
+  const bool is_answered =
+      message_of<ReadReply>(event) != nullptr || message_of<WriteReply>(event) != nullptr;
+  const bool ends = event.kind == EventKind::deliver && is_answered;
+  return ends ? check::OperationMark::ends : check::OperationMark::none;
+}
+
+}  // namespace
+
+const problem::Problem& problem() {
+  static const problem::Problem whole = problem::with_texts(
+      {.name = "cache",
+       .title = "Distributed cache",
+       .question = "Design a cache in front of a database: two clients update the same row, the "
+                   "hottest key expires, a cache dies. What goes wrong?",
+       .files = embedded_files,
+       .configuration = {},  // who is who differs by scenario, so its `watch` says it
+       .default_scenario = "stale-set",
+       .role = "server",
+       .engine = "redis",
+       .patience = {.long_time = 600ms},
+       .alternatives_flag = "--writes",
+       .protocol = bridge::types_of_protocol<CacheProtocol, NextRequest, NextList, Reminder,
+                                             LoadEnd, LogInterval, Given, Committed>,
+       .all_types = &types_of<CacheProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .alternatives = alternatives(),
+       .mark_operation = mark_operation,
+       .make_metrics = make_metrics,
+       .own_verbs = {simulate_verb(), trace_verb(), writes_verb()}});
+  return whole;
+}
+
+}  // namespace dsys::cache

@@ -1,0 +1,50 @@
+#include "problems/queue/harness/parts.hpp"
+
+#include "problems/queue/commands/commands.hpp"
+
+namespace dsys::queue {
+namespace {
+
+// A client's operation is a record that it publishes, from its sending to the arrival of the
+// answer.
+check::OperationMark mark_operation(const Event& event) {
+  if (event.kind == EventKind::send && message_of<Publish>(event) != nullptr) {
+    return check::OperationMark::begins;
+  }
+  const bool ends = event.kind == EventKind::deliver && message_of<Published>(event) != nullptr;
+  return ends ? check::OperationMark::ends : check::OperationMark::none;
+}
+
+}  // namespace
+
+const problem::Problem& problem() {
+  static const problem::Problem whole = problem::with_texts(
+      {.name = "queue",
+       .title = "Distributed queue",
+       .question = "Several workers share a queue, and no message may be lost: what happens when a "
+                   "worker dies after the work, and before it says so?",
+       .files = embedded_files,
+       .configuration = {},  // who is who differs by scenario, so its `watch` says it
+       .default_scenario = "worker-dies",
+       .role = "server",
+       .engine = "kafka",
+       .patience = {.long_time = 600ms},
+       .alternatives_flag = "--delivery",
+       .protocol = bridge::types_of_protocol<
+           QueueProtocol, NextPublish, WorkEnd, ReviewInterval, ReadInterval, TaskEnd,
+           ExtendInterval, Receive, Handed, Extend, Delete, Insert, Inserted, InitTransactions,
+           Initialised, ReadNext, Next, WriteResult, ResultWritten, EndTransaction,
+           TransactionEnded, ReadResults, Results, Given, StateChanged, OffsetCommitted, Processed,
+           LaidAside, Done, RowWritten, ResultSeen>,
+       .all_types = &types_of<QueueProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .alternatives = alternatives(),
+       .mark_operation = mark_operation,
+       .own_verbs = {delivery_verb(), retention_verb()}});
+  return whole;
+}
+
+}  // namespace dsys::queue

@@ -1,0 +1,43 @@
+#include "problems/transactions/harness/parts.hpp"
+
+#include "problems/transactions/commands/bill.hpp"
+#include "problems/transactions/commands/commands.hpp"
+
+#include <memory>
+
+namespace dsys::transactions {
+
+const problem::Problem& problem() {
+  static const problem::Problem whole = problem::with_texts(
+      {.name = "transactions",
+       .title = "Distributed transactions",
+       .question =
+           "Transfer money between two databases, all or nothing: walk me through two-phase "
+           "commit, every log record included, and crash each node at each step.",
+       .files = embedded_files,
+       .configuration =
+           {"n1 coordinates. The participants n2, n3, ..., or a saga's services s1, s2, ..., hold "
+            "accounts such as a1, with 100 at first. Votes and steps have 200ms."},
+       .default_scenario = "tour",
+       .role = "server",
+       .patience = {.long_time = 600ms},
+       .alternatives_flag = "--protocol",
+       // A server's in two-phase commit, or the orchestrator's of a saga: the rest is left out.
+       .protocol = bridge::types_of_protocol<BankProtocol, NextTransfer, RequestTimeout, Requested,
+                                             Answered, PreCommit, PreCommitReply, StateRequest,
+                                             StateReply, Served, Changed>,
+       .all_types = &types_of<BankProtocol>(),
+       .casting = &casting(),
+       .properties = properties(),
+       .reference = reference(),
+       .flaws = flaws(),
+       .alternatives = alternatives(),
+       .mark_operation = check::between<Requested, Answered>,
+       .make_fate = []() -> std::unique_ptr<check::Summary> {
+         return std::make_unique<TransferFate>();
+       },
+       .own_verbs = {compare_verb(), history_verb()}});
+  return whole;
+}
+
+}  // namespace dsys::transactions
