@@ -1,5 +1,5 @@
 // The wire against bytes that Redis 7.0.15 has sent, and the judges' two clocks.
-#include "problems/cache/engine/judging.hpp"
+#include "problems/cache/engine/checkers.hpp"
 #include "problems/cache/engine/scripts.hpp"
 
 #include "tests/cache/names.hpp"

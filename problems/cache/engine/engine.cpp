@@ -1,7 +1,7 @@
 #include "problems/cache/engine/engine.hpp"
 
 #include "problems/cache/engine/scenarios.hpp"
-#include "problems/cache/engine/seat.hpp"
+#include "problems/cache/engine/adapter.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // CA-S6 and CA-Q3: how applications share the keys out among the caches.
-#include "problems/cache/properties/judges.hpp"
+#include "problems/cache/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

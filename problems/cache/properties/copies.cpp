@@ -1,5 +1,5 @@
 // CA-S2, CA-S5, CA-S8, CA-S10 and CA-L3: what a cache may serve, and what it must.
-#include "problems/cache/properties/judges.hpp"
+#include "problems/cache/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 // Included by the files of properties only.
 #pragma once
 
-#include "problems/cache/properties/judges.hpp"
+#include "problems/cache/properties/checkers.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // CA-S9, CA-L1 and CA-Q1: who loads, and when.
-#include "problems/cache/properties/judges.hpp"
+#include "problems/cache/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // CA-S3 and CA-S4: how much is there, and who has to go.
-#include "problems/cache/properties/judges.hpp"
+#include "problems/cache/properties/checkers.hpp"
 
 #include "common/core/hash.hpp"
 

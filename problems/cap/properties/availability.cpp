@@ -1,6 +1,6 @@
 // CP-L1 to CP-L4: whether there is an answer, and the sometimes-properties CP-W1 to CP-W4
 // (witnesses that a run was worth judging).
-#include "problems/cap/properties/judges.hpp"
+#include "problems/cap/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

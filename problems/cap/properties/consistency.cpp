@@ -1,6 +1,6 @@
 // CP-S1, CP-S2 and CP-S6 to CP-S8: what clients of a consistent store see, what they are told when
 // it cannot answer, and the disks that all of it rests on.
-#include "problems/cap/properties/judges.hpp"
+#include "problems/cap/properties/checkers.hpp"
 
 #include "common/core/hash.hpp"
 #include "common/history/linearizability/linearizability.hpp"

@@ -1,6 +1,6 @@
 // CP-S9 and CP-S10: what the replicas of a consistent store do with copies, as their messages show
 // it. Neither looks at a disk, so both fit a program that has none yet.
-#include "problems/cap/properties/judges.hpp"
+#include "problems/cap/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

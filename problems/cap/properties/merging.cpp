@@ -1,5 +1,5 @@
 // CP-S3 to CP-S5 and CP-S11: what becomes, in an available store, of what was done apart.
-#include "problems/cap/properties/judges.hpp"
+#include "problems/cap/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

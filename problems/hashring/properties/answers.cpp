@@ -1,6 +1,6 @@
 // HR-S13 to HR-S17: what a node answers to those who place requests and write, and that it answers.
 #include "common/trace/value_text.hpp"
-#include "problems/hashring/properties/judges.hpp"
+#include "problems/hashring/properties/checkers.hpp"
 #include "problems/hashring/properties/oracle.hpp"
 
 #include <fmt/format.h>

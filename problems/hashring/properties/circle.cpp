@@ -1,7 +1,7 @@
 // HR-S11 and HR-S12: the circle that a node tells of itself, its points and where it puts texts.
 // They compare all processes that were given the same seed and pins; so nobody needs to know the
 // hash.
-#include "problems/hashring/properties/judges.hpp"
+#include "problems/hashring/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

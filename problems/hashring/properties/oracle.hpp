@@ -2,7 +2,7 @@
 // its hash function, its lookups must agree with them. Included by the properties only.
 #pragma once
 
-#include "problems/hashring/properties/judges.hpp"
+#include "problems/hashring/properties/checkers.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -5,7 +5,7 @@
 // quality.cpp HR-Q1 to HR-Q3 and the sometimes-properties.
 #include "problems/hashring/harness/parts.hpp"
 
-#include "problems/hashring/properties/judges.hpp"
+#include "problems/hashring/properties/checkers.hpp"
 #include "problems/hashring/properties/oracle.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 //
 // The bounds are wide on purpose: of correct rings with another good hash they refuse fewer than
 // one in five thousand, while a weak hash exceeds them by far.
-#include "problems/hashring/properties/judges.hpp"
+#include "problems/hashring/properties/checkers.hpp"
 #include "problems/hashring/properties/oracle.hpp"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
 // HR-S9 and HR-S10: what nodes do beside placing keys, carrying load and taking writes.
-#include "problems/hashring/properties/judges.hpp"
+#include "problems/hashring/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // LB-S5, LB-S7, LB-S9, LB-S10 and LB-L3: the list, retries, and what a client is told.
-#include "problems/loadbalancer/properties/judges.hpp"
+#include "problems/loadbalancer/properties/checkers.hpp"
 
 #include "problems/loadbalancer/rules.hpp"
 

@@ -2,7 +2,7 @@
 // is counted twice: what a balancer may have counted, and what it surely has.
 #pragma once
 
-#include "problems/loadbalancer/properties/judges.hpp"
+#include "problems/loadbalancer/properties/checkers.hpp"
 
 #include <cstdint>
 #include <map>

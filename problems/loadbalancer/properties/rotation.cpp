@@ -1,5 +1,5 @@
 // LB-S1, LB-S2, LB-S4, LB-S8 and LB-S11: what turns are worth.
-#include "problems/loadbalancer/properties/judges.hpp"
+#include "problems/loadbalancer/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

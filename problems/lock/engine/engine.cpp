@@ -1,7 +1,7 @@
 #include "problems/lock/engine/engine.hpp"
 
 #include "problems/lock/harness/participants.hpp"
-#include "problems/lock/engine/store_seat.hpp"
+#include "problems/lock/engine/store_adapter.hpp"
 
 #include <memory>
 #include <optional>

@@ -1,6 +1,6 @@
 // What a client reports and does as the owner, LK-S9 to LK-S11: whether its reports agree with each
 // other, with what it asks of the resource, and with its task.
-#include "problems/lock/properties/judges.hpp"
+#include "problems/lock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // What is fair in the queue, LK-L3 and LK-L4: who is next, and whom a release wakes.
-#include "problems/lock/properties/judges.hpp"
+#include "problems/lock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -3,7 +3,7 @@
 //
 // Whose a request is, is not seen by its token, which may be wrong, but by when it left: it belongs
 // to the ownership that its client had last reported then.
-#include "problems/lock/properties/judges.hpp"
+#include "problems/lock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

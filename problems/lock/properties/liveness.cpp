@@ -1,7 +1,7 @@
 // Liveness, LK-L1, LK-L2 and LK-L5 to LK-L9; fairness.cpp has the two about the queue. Time limits
 // run only while the store is up and nobody is disturbed (trouble.hpp). What each grants after a
 // disturbance stands above it.
-#include "problems/lock/properties/judges.hpp"
+#include "problems/lock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

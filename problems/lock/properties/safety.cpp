@@ -3,7 +3,7 @@
 //
 // fencing.cpp has LK-S2 and LK-S8, which are about the resource; liveness.cpp has the rest.
 #include "problems/lock/harness/parts.hpp"
-#include "problems/lock/properties/judges.hpp"
+#include "problems/lock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 #include "problems/queue/engine/engine.hpp"
 
-#include "problems/queue/engine/broker_seat.hpp"
-#include "problems/queue/engine/controller_seat.hpp"
-#include "problems/queue/engine/group_seat.hpp"
+#include "problems/queue/engine/broker_adapter.hpp"
+#include "problems/queue/engine/controller_adapter.hpp"
+#include "problems/queue/engine/group_adapter.hpp"
 #include "problems/queue/engine/scenarios.hpp"
 #include "problems/queue/harness/parts.hpp"
 

@@ -1,5 +1,5 @@
 // QU-S14, QU-L3, QU-L4 and the witnesses QU-W1 to QU-W7, without which a run was not worth judging.
-#include "problems/queue/properties/judges.hpp"
+#include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // QU-S18: whom producers and consumers ask, and in which order they ask again.
-#include "problems/queue/properties/judges.hpp"
+#include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 // QU-S9, QU-S15 and QU-S16: what is asked of a service that publishes its rows, of workers at a
 // queue that is no log, and of results that go into another topic.
-#include "problems/queue/properties/judges.hpp"
+#include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

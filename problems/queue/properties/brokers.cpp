@@ -1,5 +1,5 @@
 // QU-S17, QU-L6 and QU-L7: what brokers say to those who write and read.
-#include "problems/queue/properties/judges.hpp"
+#include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

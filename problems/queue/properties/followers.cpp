@@ -1,5 +1,5 @@
 // QU-S12, QU-L5 and QU-L9: what followers have, and who counts as in sync.
-#include "problems/queue/properties/judges.hpp"
+#include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

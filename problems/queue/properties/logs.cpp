@@ -1,5 +1,5 @@
 // QU-S1, QU-S2, QU-S3, QU-S8 and QU-S11: what the log has, in which order, and whose it is.
-#include "problems/queue/properties/judges.hpp"
+#include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // QU-S6, QU-S13, QU-Q1 and QU-L8: whose a partition is, and who is there.
-#include "problems/queue/properties/judges.hpp"
+#include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // QU-S4, QU-S5, QU-S7, QU-S10, QU-L1 and QU-L2: what becomes of the records.
-#include "problems/queue/properties/judges.hpp"
+#include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // RF-S8: what clients see could have happened one command at a time.
-#include "problems/raft/properties/judges.hpp"
+#include "problems/raft/properties/checkers.hpp"
 
 #include "common/core/hash.hpp"
 #include "common/history/linearizability/linearizability.hpp"

@@ -2,7 +2,7 @@
 // itself; its term, and whom it follows. Included by the files of properties only.
 #pragma once
 
-#include "problems/raft/properties/judges.hpp"
+#include "problems/raft/properties/checkers.hpp"
 
 #include "problems/raft/rules.hpp"
 

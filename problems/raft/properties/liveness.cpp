@@ -4,7 +4,7 @@
 // Time limits are generous and virtual: T is the shortest election timeout, and a correct Raft
 // with messages of up to T/10 needs more than 10 T for an election in a few of 10,000 cases, more
 // than 20 T in none of 200,000. Limits run only while a majority can work together.
-#include "problems/raft/properties/judges.hpp"
+#include "problems/raft/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

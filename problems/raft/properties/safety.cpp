@@ -6,7 +6,7 @@
 // RF-L10 and RF-L11.
 #include "problems/raft/harness/parts.hpp"
 
-#include "problems/raft/properties/judges.hpp"
+#include "problems/raft/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

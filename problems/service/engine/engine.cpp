@@ -1,6 +1,6 @@
 #include "problems/service/engine/engine.hpp"
 
-#include "problems/service/engine/registry_seat.hpp"
+#include "problems/service/engine/registry_adapter.hpp"
 #include "problems/service/engine/scenarios.hpp"
 #include "problems/service/harness/parts.hpp"
 

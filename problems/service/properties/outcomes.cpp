@@ -1,5 +1,5 @@
 // SV-L2 and SV-L3: what users notice; and the witnesses of callers.
-#include "problems/service/properties/judges.hpp"
+#include "problems/service/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 // has said of each revision. Where the exercise leaves a choice, the book keeps both ways open.
 #pragma once
 
-#include "problems/service/properties/judges.hpp"
+#include "problems/service/properties/checkers.hpp"
 
 #include <cstdint>
 #include <map>

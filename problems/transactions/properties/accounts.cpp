@@ -1,6 +1,6 @@
 // TX-S8, TX-S9 and TX-S11 to TX-S14: what happens to the accounts, and what clients are told of it.
 #include "problems/transactions/bank.hpp"
-#include "problems/transactions/properties/judges.hpp"
+#include "problems/transactions/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // TX-S1 to TX-S3 and TX-S6: what is decided, and by whom.
-#include "problems/transactions/properties/judges.hpp"
+#include "problems/transactions/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // TX-S5, TX-S7, TX-S10 and TX-S15: what must be on a disk before a message leaves, and what not.
-#include "problems/transactions/properties/judges.hpp"
+#include "problems/transactions/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

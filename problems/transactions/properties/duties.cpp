@@ -1,6 +1,6 @@
 // TX-L5 to TX-L7: what the coordinator owes without being asked. It is judged by what it sends, so
 // also while the network loses all of that.
-#include "problems/transactions/properties/judges.hpp"
+#include "problems/transactions/properties/checkers.hpp"
 #include "problems/transactions/properties/rounds.hpp"
 
 #include <fmt/format.h>

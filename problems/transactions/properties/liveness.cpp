@@ -1,6 +1,6 @@
 // TX-L1 to TX-L3, and the sometimes-properties TX-W1 to TX-W4 (witnesses that a run was worth
 // judging).
-#include "problems/transactions/properties/judges.hpp"
+#include "problems/transactions/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // TX-S4 and TX-L4: a no, an abort and a silence each need a reason.
-#include "problems/transactions/properties/judges.hpp"
+#include "problems/transactions/properties/checkers.hpp"
 #include "problems/transactions/properties/rounds.hpp"
 
 #include <fmt/format.h>

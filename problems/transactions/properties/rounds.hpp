@@ -2,7 +2,7 @@
 // since its last start. Included by the files of properties only.
 #pragma once
 
-#include "problems/transactions/properties/judges.hpp"
+#include "problems/transactions/properties/checkers.hpp"
 
 #include <map>
 #include <optional>

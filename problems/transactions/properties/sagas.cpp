@@ -1,6 +1,6 @@
 // SG-S1 to SG-S6 and SG-L1: what a saga promises, judged by what services are asked and do.
 // Try-confirm-cancel is judged by some of them: it reserves before it changes anything.
-#include "problems/transactions/properties/judges.hpp"
+#include "problems/transactions/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "problems/zklock/engine/allowances.hpp"
 
 #include "problems/zklock/engine/wire.hpp"
-#include "problems/zklock/properties/judges.hpp"
+#include "problems/zklock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -2,8 +2,8 @@
 
 #include "problems/zklock/harness/participants.hpp"
 #include "problems/zklock/engine/allowances.hpp"
-#include "problems/zklock/engine/seat.hpp"
-#include "problems/zklock/properties/judges.hpp"
+#include "problems/zklock/engine/adapter.hpp"
+#include "problems/zklock/properties/checkers.hpp"
 
 #include <memory>
 #include <optional>

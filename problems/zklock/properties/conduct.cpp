@@ -1,7 +1,7 @@
 // How a client does its work, and what it tells of it: ZK-S8 (all of the work, once), ZK-S9 (each
 // report has its place), ZK-S10 (one request a round), ZK-L8 (it carries on) and ZK-L9 (it pings).
 // What a client is to do is told to the judges by Tasked.
-#include "problems/zklock/properties/judges.hpp"
+#include "problems/zklock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -5,7 +5,7 @@
 // token as a reader, too. To whom a request belongs is not seen by its
 // token, which may be wrong, but by when it left: it belongs to the ownership that its client had
 // last reported then. Ownerships are ordered by the znodes: reports may come late.
-#include "problems/zklock/properties/judges.hpp"
+#include "problems/zklock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

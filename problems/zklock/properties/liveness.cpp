@@ -1,7 +1,7 @@
 // Liveness, ZK-L1 to ZK-L6. Time limits run only while the ensemble has a majority and nobody is
 // disturbed. ZK-L5 and ZK-L6 are judged wherever a program is run: who is never told, or leaves
 // something behind, does so by any fault. sessions.cpp has ZK-L7, conduct.cpp the rest.
-#include "problems/zklock/properties/judges.hpp"
+#include "problems/zklock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // What a client may do with its session: ZK-S5 (not too much) and ZK-L7 (not too little).
-#include "problems/zklock/properties/judges.hpp"
+#include "problems/zklock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 // their ids, with their name as transactional.id.
 #pragma once
 
-#include "problems/queue/engine/seat.hpp"
+#include "problems/queue/engine/adapter.hpp"
 
 #include <cstdint>
 #include <map>

@@ -1,4 +1,4 @@
-#include "problems/cache/engine/judging.hpp"
+#include "problems/cache/engine/checkers.hpp"
 
 #include "common/properties/checker_support.hpp"
 

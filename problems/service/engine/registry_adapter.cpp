@@ -1,9 +1,9 @@
-#include "problems/service/engine/registry_seat.hpp"
+#include "problems/service/engine/registry_adapter.hpp"
 
 #include "common/core/dispatch.hpp"
 #include "common/core/text.hpp"
 #include "problems/service/engine/wire.hpp"
-#include "problems/service/properties/judges.hpp"
+#include "problems/service/properties/checkers.hpp"
 
 #include <fmt/format.h>
 

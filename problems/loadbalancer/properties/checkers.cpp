@@ -1,4 +1,4 @@
-#include "problems/loadbalancer/properties/judges.hpp"
+#include "problems/loadbalancer/properties/checkers.hpp"
 
 namespace dsys::loadbalancer {
 

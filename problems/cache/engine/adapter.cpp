@@ -1,4 +1,4 @@
-#include "problems/cache/engine/seat.hpp"
+#include "problems/cache/engine/adapter.hpp"
 
 #include "problems/cache/node.hpp"
 

@@ -1,4 +1,4 @@
-#include "problems/lock/engine/store_seat.hpp"
+#include "problems/lock/engine/store_adapter.hpp"
 
 #include "problems/lock/engine/gateway.hpp"
 

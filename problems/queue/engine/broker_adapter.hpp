@@ -1,7 +1,7 @@
 // The seat b1: records go into Kafka's log, and come out of it.
 #pragma once
 
-#include "problems/queue/engine/seat.hpp"
+#include "problems/queue/engine/adapter.hpp"
 
 #include <set>
 #include <utility>

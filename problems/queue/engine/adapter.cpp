@@ -1,4 +1,4 @@
-#include "problems/queue/engine/seat.hpp"
+#include "problems/queue/engine/adapter.hpp"
 
 #include "common/net/bytes.hpp"
 

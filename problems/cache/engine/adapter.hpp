@@ -2,7 +2,7 @@
 // answer. The seat draws the numbers of leases and the lengths of lives, and decides nothing.
 #pragma once
 
-#include "problems/cache/engine/judging.hpp"
+#include "problems/cache/engine/checkers.hpp"
 #include "problems/cache/engine/server.hpp"
 
 #include <cstdint>

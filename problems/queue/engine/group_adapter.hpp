@@ -5,7 +5,7 @@
 // the seat counts how often Kafka has given a partition away, and remembers to whom in which epoch.
 #pragma once
 
-#include "problems/queue/engine/seat.hpp"
+#include "problems/queue/engine/adapter.hpp"
 
 #include <map>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "problems/queue/engine/broker_seat.hpp"
+#include "problems/queue/engine/broker_adapter.hpp"
 
 namespace dsys::queue {
 

@@ -1,4 +1,4 @@
-#include "problems/zklock/engine/seat.hpp"
+#include "problems/zklock/engine/adapter.hpp"
 
 #include <string>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "problems/hashring/properties/judges.hpp"
+#include "problems/hashring/properties/checkers.hpp"
 
 #include <algorithm>
 #include <cstdint>

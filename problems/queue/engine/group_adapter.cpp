@@ -1,4 +1,4 @@
-#include "problems/queue/engine/group_seat.hpp"
+#include "problems/queue/engine/group_adapter.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "problems/queue/engine/controller_seat.hpp"
+#include "problems/queue/engine/controller_adapter.hpp"
 
 namespace dsys::queue {
 
