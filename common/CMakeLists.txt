@@ -77,7 +77,7 @@ list(FILTER kit_files EXCLUDE REGEX __pycache__)
 dsys_embed(${CMAKE_CURRENT_BINARY_DIR}/kit_files.cpp dsys::bridge
            ${CMAKE_CURRENT_SOURCE_DIR}/bridge ${kit_files})
 file(GLOB solution_files RELATIVE ${PROJECT_SOURCE_DIR}/tests CONFIGURE_DEPENDS
-     ${PROJECT_SOURCE_DIR}/tests/*/solutions/*/[Nn]ode.*)
+     ${PROJECT_SOURCE_DIR}/problems/*/solutions/*/[Nn]ode.*)
 list(FILTER solution_files INCLUDE REGEX "[.](cpp|go|java|mjs|py)$")
 dsys_embed(${CMAKE_CURRENT_BINARY_DIR}/solution_files.cpp dsys::solutions
            ${PROJECT_SOURCE_DIR}/tests ${solution_files})

@@ -78,7 +78,7 @@ TEST_CASE("on a wide screen the two stand side by side") {
 
 TEST_CASE("the whole solution is its file, and what is not there is refused") {
   CHECK(run_dsys("raft solution --anyway --whole --lang go").out ==
-        read_file(source_folder + std::string("/tests/raft/solutions/go/node.go")));
+        read_file(source_folder + std::string("/problems/raft/solutions/go/node.go")));
   check_refused(run_dsys("raft solution --anyway --lang cobol"), "--lang");
   check_refused(run_dsys("raft solution --anyway --handler RequestVot"), "RequestVote");
   check_refused(run_dsys("raft solution --anyway nosuch"), "there is no dsys.json");
