@@ -3,7 +3,7 @@
 #include "common/model_checker/explorer.hpp"
 #include "common/model_checker/breadth_first_search.hpp"
 #include "problems/raft/harness/parts.hpp"
-#include "tests/common/two_phase_commit.hpp"
+#include "tests/unit/model_checker/two_phase_commit.hpp"
 
 #include <benchmark/benchmark.h>
 

@@ -1,6 +1,6 @@
 // Checking a serializable history of 100,000 transactions of four operations by 16 processes, over
 // ten keys at a time that are retired after 100 writes. `items` are operations.
-#include "tests/common/simulated_store.hpp"
+#include "tests/unit/history/simulated_store.hpp"
 
 #include <benchmark/benchmark.h>
 

@@ -2,7 +2,7 @@
 #include "problems/cache/engine/checkers.hpp"
 #include "problems/cache/engine/scripts.hpp"
 
-#include "tests/cache/names.hpp"
+#include "tests/unit/cache/names.hpp"
 #include "tests/problem/court.hpp"
 
 #include <doctest/doctest.h>

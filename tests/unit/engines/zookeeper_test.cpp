@@ -3,7 +3,7 @@
 #include "problems/zklock/engine/allowances.hpp"
 #include "problems/zklock/engine/witness.hpp"
 #include "tests/problem/court.hpp"
-#include "tests/zklock/names.hpp"
+#include "tests/unit/zklock/names.hpp"
 
 #include <doctest/doctest.h>
 
