@@ -1,7 +1,7 @@
 // Runs the program as a user does, through a shell.
 #pragma once
 
-#include "tests/paths.hpp"
+#include "tests/support/paths.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

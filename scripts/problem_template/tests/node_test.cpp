@@ -1,6 +1,6 @@
 #include "problems/newproblem/node.hpp"
 
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 
 #include <doctest/doctest.h>
 

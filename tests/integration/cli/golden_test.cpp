@@ -5,7 +5,7 @@
 #include "apps/dsys/problems.hpp"
 #include "common/core/hash.hpp"
 #include "tests/support/program.hpp"
-#include "tests/paths.hpp"
+#include "tests/support/paths.hpp"
 
 #include <doctest/doctest.h>
 

@@ -3,7 +3,7 @@
 #include "common/starter_kits/kit.hpp"
 #include "problems/raft/harness/parts.hpp"
 #include "tests/support/program.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 

@@ -6,7 +6,7 @@
 #include "common/problem/scenario_text.hpp"
 #include "problems/cap/harness/parts.hpp"
 #include "tests/support/program.hpp"
-#include "tests/saved_file.hpp"
+#include "tests/support/saved_file.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 // Files that another dsys has written, or that a person has edited and saved.
 #include "tests/support/program.hpp"
-#include "tests/paths.hpp"
+#include "tests/support/paths.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

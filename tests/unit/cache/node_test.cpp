@@ -2,7 +2,7 @@
 #include "problems/cache/node.hpp"
 
 #include "tests/unit/cache/names.hpp"
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 
 #include <doctest/doctest.h>
 

@@ -5,7 +5,7 @@
 #include "problems/cache/commands/sampled.hpp"
 #include "problems/cache/commands/tiny_lfu.hpp"
 #include "tests/unit/cache/oracles.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 #include "problems/cache/harness/parts.hpp"
 
 #include "tests/unit/cache/names.hpp"
-#include "tests/problem/court.hpp"
+#include "tests/support/checker_fixture.hpp"
 
 #include <doctest/doctest.h>
 

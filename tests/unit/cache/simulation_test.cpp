@@ -5,7 +5,7 @@
 #include "common/core/hash.hpp"
 #include "problems/cache/commands/made_trace.hpp"
 #include "problems/cache/commands/optimum.hpp"
-#include "tests/saved_file.hpp"
+#include "tests/support/saved_file.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // Both replicas, one act at a time.
 #include "problems/cap/node.hpp"
 #include "problems/cap/available.hpp"
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 
 #include <doctest/doctest.h>
 

@@ -3,7 +3,7 @@
 #include "problems/cache/engine/scripts.hpp"
 
 #include "tests/unit/cache/names.hpp"
-#include "tests/problem/court.hpp"
+#include "tests/support/checker_fixture.hpp"
 
 #include <doctest/doctest.h>
 

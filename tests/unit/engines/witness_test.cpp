@@ -1,7 +1,7 @@
 // To whom the judges of the lock are told to put a change in a real etcd down.
 #include "problems/lock/engine/witness.hpp"
 #include "common/properties/flaw.hpp"
-#include "tests/problem/names.hpp"
+#include "tests/support/names.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 #include "common/net/bytes.hpp"
 #include "problems/zklock/engine/allowances.hpp"
 #include "problems/zklock/engine/witness.hpp"
-#include "tests/problem/court.hpp"
+#include "tests/support/checker_fixture.hpp"
 #include "tests/unit/zklock/names.hpp"
 
 #include <doctest/doctest.h>

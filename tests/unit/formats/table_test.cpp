@@ -2,7 +2,7 @@
 #include "common/formats/table/reader.hpp"
 
 #include "common/core/error.hpp"
-#include "tests/saved_file.hpp"
+#include "tests/support/saved_file.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 #include "problems/hashring/harness/parts.hpp"
 
-#include "tests/problem/standard.hpp"
+#include "tests/support/standard.hpp"
 
 #include <algorithm>
 #include <string>

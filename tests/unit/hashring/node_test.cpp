@@ -2,7 +2,7 @@
 #include "problems/hashring/node.hpp"
 
 #include "common/core/assert.hpp"
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,7 +1,7 @@
 // The reference when things go wrong at random, and what the stories of some scenarios tell.
 #include "problems/hashring/harness/parts.hpp"
 
-#include "tests/problem/standard.hpp"
+#include "tests/support/standard.hpp"
 
 #include <cstdint>
 #include <string>

@@ -2,8 +2,8 @@
 #include "problems/hashring/harness/parts.hpp"
 
 #include "common/grading/scoring.hpp"
-#include "tests/problem/standard.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/standard.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <string>
 #include <variant>

@@ -3,7 +3,7 @@
 #include "common/core/random.hpp"
 #include "common/history/isolation/cycles.hpp"
 #include "common/history/isolation/dependencies.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 

@@ -4,7 +4,7 @@
 #include "common/core/random.hpp"
 #include "tests/unit/history/simulated_store.hpp"
 #include "tests/unit/history/history_builder.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #include "common/core/random.hpp"
 #include "common/history/linearizability/guides.hpp"
 #include "common/history/linearizability/models.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 

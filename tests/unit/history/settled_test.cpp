@@ -2,7 +2,7 @@
 #include "common/history/linearizability/settled.hpp"
 
 #include "common/core/random.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 

@@ -3,7 +3,7 @@
 
 #include "common/core/error.hpp"
 #include "problems/loadbalancer/commands/theory.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 

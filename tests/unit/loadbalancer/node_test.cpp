@@ -1,7 +1,7 @@
 // The balancer, one handler at a time.
 #include "problems/loadbalancer/node.hpp"
 
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // The pool for many threads. `scripts/check thread` runs it under the thread sanitizer.
 #include "problems/loadbalancer/commands/shared_pool.hpp"
 
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // The client, one step at a time.
 #include "problems/lock/node.hpp"
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 
 #include <string>
 #include <vector>

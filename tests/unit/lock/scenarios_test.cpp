@@ -1,7 +1,7 @@
 // The reference under every scenario, a few seeds each; scripts/check runs ten thousand.
 #include "problems/lock/harness/parts.hpp"
 
-#include "tests/problem/standard.hpp"
+#include "tests/support/standard.hpp"
 
 #include <algorithm>
 #include <cstdint>

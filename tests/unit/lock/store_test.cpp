@@ -1,7 +1,7 @@
 // The store against what etcd promises, and the resource.
 #include "problems/lock/environment/store.hpp"
 #include "problems/lock/environment/resource.hpp"
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 
 #include <string>
 #include <variant>

@@ -1,7 +1,7 @@
 // The search core, on models that others have counted.
 #include "common/model_checker/breadth_first_search.hpp"
 #include "tests/unit/model_checker/two_phase_commit.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 

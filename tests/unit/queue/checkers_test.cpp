@@ -1,7 +1,7 @@
 // Judges at the moments that matter: what comes back, comes twice, or is never answered.
 #include "problems/queue/harness/parts.hpp"
 
-#include "tests/problem/court.hpp"
+#include "tests/support/checker_fixture.hpp"
 #include "tests/unit/queue/names.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 // Names of who stands beside the nodes under test.
 #pragma once
 
-#include "tests/problem/names.hpp"
+#include "tests/support/names.hpp"
 
 namespace dsys::queue {
 

@@ -1,7 +1,7 @@
 // A consumer, a producer and a broker, one handler at a time.
 #include "problems/queue/node.hpp"
 
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 #include "tests/unit/queue/names.hpp"
 
 #include <doctest/doctest.h>

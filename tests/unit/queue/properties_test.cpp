@@ -1,7 +1,7 @@
 // Judges before events made by hand: those that no flaw breaks, and the limits of the others.
 #include "problems/queue/harness/parts.hpp"
 
-#include "tests/problem/court.hpp"
+#include "tests/support/checker_fixture.hpp"
 #include "tests/unit/queue/names.hpp"
 
 #include <doctest/doctest.h>

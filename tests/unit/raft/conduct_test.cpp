@@ -1,7 +1,7 @@
 // The judges that tell a program's server from a puppet, on hand-made events: n1 is the program.
 #include "problems/raft/harness/parts.hpp"
 
-#include "tests/problem/names.hpp"
+#include "tests/support/names.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 // The judges themselves, on hand-made events: each must say no when it should, and only then.
 #include "problems/raft/harness/parts.hpp"
 
-#include "tests/problem/court.hpp"
-#include "tests/problem/names.hpp"
+#include "tests/support/checker_fixture.hpp"
+#include "tests/support/names.hpp"
 
 #include <doctest/doctest.h>
 

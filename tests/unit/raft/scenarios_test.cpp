@@ -1,8 +1,8 @@
 // The reference under every scenario, a few seeds each; scripts/check runs ten thousand.
 #include "problems/raft/harness/parts.hpp"
 
-#include "tests/problem/standard.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/standard.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <cstdint>
 #include <string>

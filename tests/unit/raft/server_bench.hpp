@@ -2,7 +2,7 @@
 #pragma once
 
 #include "problems/raft/node.hpp"
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 
 #include <vector>
 

@@ -1,6 +1,6 @@
 #include "problems/raft/rules.hpp"
 
-#include "tests/problem/names.hpp"
+#include "tests/support/names.hpp"
 
 #include <doctest/doctest.h>
 

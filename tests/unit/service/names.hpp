@@ -2,7 +2,7 @@
 #pragma once
 
 #include "problems/service/messages.hpp"
-#include "tests/problem/names.hpp"
+#include "tests/support/names.hpp"
 
 namespace dsys::service {
 

@@ -2,7 +2,7 @@
 #include "problems/service/node.hpp"
 #include "problems/service/environment/provider.hpp"
 #include "problems/service/registry.hpp"
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 #include "tests/unit/service/names.hpp"
 
 #include <doctest/doctest.h>

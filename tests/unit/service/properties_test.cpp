@@ -1,7 +1,7 @@
 // The judges before made-up events: what no flaw does, and what a right program may do although
 // the reference does not.
 #include "problems/service/harness/parts.hpp"
-#include "tests/problem/court.hpp"
+#include "tests/support/checker_fixture.hpp"
 #include "tests/unit/service/names.hpp"
 
 #include <doctest/doctest.h>

@@ -4,7 +4,7 @@
 #include "common/core/error.hpp"
 #include "common/terminal/terminal.hpp"
 #include "problems/service/commands/storm_systems.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 // Markdown as it appears on a screen.
 #include "common/terminal/markdown.hpp"
-#include "tests/paths.hpp"
+#include "tests/support/paths.hpp"
 
 #include <doctest/doctest.h>
 

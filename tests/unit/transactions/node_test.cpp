@@ -3,7 +3,7 @@
 
 #include "problems/transactions/saga.hpp"
 #include "problems/transactions/three_phase.hpp"
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 
 #include <doctest/doctest.h>
 

@@ -4,7 +4,7 @@
 #include "common/terminal/terminal.hpp"
 #include "problems/transactions/commands/commands.hpp"
 #include "problems/transactions/harness/parts.hpp"
-#include "tests/problem/written.hpp"
+#include "tests/support/written.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

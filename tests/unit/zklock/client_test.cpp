@@ -1,6 +1,6 @@
 // One client before hand-made answers.
 #include "problems/zklock/node.hpp"
-#include "tests/problem/bench.hpp"
+#include "tests/support/node_fixture.hpp"
 
 #include <doctest/doctest.h>
 

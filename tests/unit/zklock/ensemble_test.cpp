@@ -1,6 +1,6 @@
 // The ensemble keeps ZooKeeper's word, seen by clients that do what they are told.
 #include "problems/zklock/harness/parts.hpp"
-#include "tests/problem/standard.hpp"
+#include "tests/support/standard.hpp"
 #include "tests/unit/zklock/names.hpp"
 
 #include <doctest/doctest.h>

@@ -2,7 +2,7 @@
 #include "problems/zklock/harness/parts.hpp"
 
 #include "problems/zklock/harness/participants.hpp"
-#include "tests/problem/standard.hpp"
+#include "tests/support/standard.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/core/node.hpp"
-#include "tests/problem/names.hpp"
+#include "tests/support/names.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
-#include "tests/problem/written.hpp"
-#include "tests/paths.hpp"
+#include "tests/support/written.hpp"
+#include "tests/support/paths.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

@@ -5,9 +5,9 @@
 #include "common/grading/scoring.hpp"
 #include "common/os/text_file.hpp"
 #include "common/trace/value_text.hpp"
-#include "tests/paths.hpp"
-#include "tests/problem/graded.hpp"
-#include "tests/problem/written.hpp"
+#include "tests/support/paths.hpp"
+#include "tests/support/graded.hpp"
+#include "tests/support/written.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

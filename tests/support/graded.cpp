@@ -1,12 +1,12 @@
 // The asserts of graded_test.cpp.in: what a problem's grading, its searches and its shrunk stories
 // come to. The tables in tests/NAME/README.md are made here: DSYS_UPDATE_GOLDEN=1 writes them.
-#include "tests/problem/graded.hpp"
+#include "tests/support/graded.hpp"
 
 #include "common/grading/grade.hpp"
 #include "common/fault_injection/shrunk_run.hpp"
 #include "common/grading/scoring.hpp"
-#include "tests/paths.hpp"
-#include "tests/problem/written.hpp"
+#include "tests/support/paths.hpp"
+#include "tests/support/written.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

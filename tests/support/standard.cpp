@@ -1,8 +1,8 @@
-#include "tests/problem/standard.hpp"
+#include "tests/support/standard.hpp"
 
 #include "common/properties/flaw.hpp"
 #include "common/trace/trace.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 #define DOCTEST_CONFIG_IMPLEMENT_WITH_MAIN
-#include "tests/paths.hpp"
+#include "tests/support/paths.hpp"
 
 #include <doctest/doctest.h>
 

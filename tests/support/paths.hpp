@@ -1,4 +1,4 @@
-// Where this clone and its program lie. Only tests/main.cpp is compiled with the paths, so that the
+// Where this clone and its program lie. Only tests/support/main.cpp is compiled with the paths, so that the
 // compiler's cache serves every other file of the tests in any clone.
 #pragma once
 
