@@ -10,7 +10,7 @@
 namespace dsys {
 namespace {
 
-const std::string first_ways = "'" + std::string(source_folder) + "/tests/promises/a016dad/ways'/";
+const std::string first_ways = "'" + std::string(source_folder) + "/tests/compatibility/a016dad/ways'/";
 
 Ran with_progress(const std::string& text, const std::string& command) {
   return run_shell("mkdir -p state/dsys; echo '" + text + "' >state/dsys/progress.json; " +
