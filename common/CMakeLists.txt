@@ -3,7 +3,7 @@
 #   core <- history <- verdict  core <- screen <- cli      trace <- bridge <- problem
 #   check <- study <- problem   core <- net <- live        cli <- live
 #   story, screen <- interview <- cli
-# scripts/check_rules holds the same rule against the include lines.
+# scripts/dev/check_rules holds the same rule against the include lines.
 #
 # In the release build: what a person waits for is no loop, and compiles in two thirds of the time. The
 # precompiled headers are for another optimisation.

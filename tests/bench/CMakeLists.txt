@@ -7,7 +7,7 @@ target_link_libraries(dsys_bench PRIVATE dsys_cache dsys_loadbalancer dsys_queue
 target_compile_definitions(dsys_bench PRIVATE DSYS_PROGRAM="$<TARGET_FILE:dsys>")
 add_dependencies(dsys_bench dsys)
 
-# What others have made for the same, where it is installed: scripts/side_by_side compares.
+# What others have made for the same, where it is installed: scripts/dev/side_by_side compares.
 foreach(rival leveldb rocksdb ns3-core)
   string(TOUPPER ${rival} name)
   string(REPLACE "-" "_" name ${name})

@@ -1,4 +1,4 @@
-// What others have made for the same purpose, on the same input: scripts/side_by_side reads these.
+// What others have made for the same purpose, on the same input: scripts/dev/side_by_side reads these.
 // Items are lookups, or events that are taken out of a queue and put in again.
 #include "common/core/random.hpp"
 #include "common/simulator/event_queue.hpp"

@@ -1,5 +1,5 @@
 // Which moments the reference meets in the runs of its grade. tests/grading/README.md has the form
-// of moments.txt, and scripts/moments what the words mean.
+// of moments.txt, and scripts/dev/moments what the words mean.
 #include "common/formats/statements.hpp"
 #include "common/simulator/script.hpp"
 #include "common/grading/scoring.hpp"

@@ -1,4 +1,4 @@
-// For scripts/lint, which copies it to where eslint's packages can be found.
+// For scripts/dev/lint, which copies it to where eslint's packages can be found.
 import js from "@eslint/js";
 import globals from "globals";
 
