@@ -25,8 +25,8 @@ set_source_files_properties(${generated} PROPERTIES COMPILE_OPTIONS -w SKIP_UNIT
 
 add_executable(dsys-grpc call.cpp main.cpp story.cpp ${generated})
 target_include_directories(dsys-grpc SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
-target_link_libraries(dsys-grpc PRIVATE dsys_screen gRPC::grpc++ protobuf::libprotobuf)
-target_compile_options(dsys-grpc PRIVATE -O0)  # it mostly sleeps
+target_link_libraries(dsys-grpc PRIVATE dsys_terminal dsys_formats Boost::headers dsys_fmt gRPC::grpc++ protobuf::libprotobuf)
+target_compile_options(dsys-grpc PRIVATE ${dsys_flags_COLD})
 set_target_properties(dsys-grpc PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 include(GNUInstallDirs)
 # Optional for whoever has built only the target dsys.

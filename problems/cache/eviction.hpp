@@ -1,11 +1,11 @@
 // Who has to go when a cache is full: LRU and LFU in O(1), as a library without messages. Eleven
-// others with the same functions are in exhibit/policies.hpp, sampled.hpp and tiny_lfu.hpp.
+// others with the same functions are in commands/policies.hpp, sampled.hpp and tiny_lfu.hpp.
 //
 //   Lru cache(100);                  // entries; or bytes, if each request says its size
 //   if (!cache.request(key)) { ... } // a miss: it is in the cache from now on,
 //   cache.evicted()                  // and these are not any more
 //
-// Values are the caller's to keep. Policies know nothing of time: exhibit/expiry.hpp adds it.
+// Values are the caller's to keep. Policies know nothing of time: commands/expiry.hpp adds it.
 #pragma once
 
 #include "problems/cache/shelf.hpp"

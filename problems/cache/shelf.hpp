@@ -1,4 +1,4 @@
-// Where the policies of eviction.hpp and exhibit/policies.hpp keep what a cache holds: entries in
+// Where the policies of eviction.hpp and commands/policies.hpp keep what a cache holds: entries in
 // one array, found by key, and linked into queues by their places.
 //
 // A link has 32 bits, and the index is an array of links too: each leads to the first of the

@@ -12,7 +12,7 @@
 //   subset_of           not who gets it, but who is known to whom
 //
 // All of them are O(1). Counts are the caller's to keep: see Load. Hashing for affinity is in
-// exhibit/affinity.hpp, a pool for many threads in exhibit/shared_pool.hpp.
+// commands/affinity.hpp.
 #pragma once
 
 #include "common/core/random.hpp"

@@ -2,7 +2,7 @@
 // for it. All are done in the end, or none is left; but others see the steps one by one.
 //
 // After Garcia-Molina and Salem (1987), and Richardson (2018, chapter 4). Services make the steps:
-// see given/service.hpp.
+// see environment/service.hpp.
 //
 // Invariants:
 //   1. A saga is on the disk before its first step is asked for.

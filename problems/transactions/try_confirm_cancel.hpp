@@ -1,7 +1,7 @@
 // Try-confirm-cancel: two-phase commit made by the application. Services reserve what they will be
 // asked for, and go on working with the rest; then all confirm, or all cancel.
 //
-// Services make the steps: see given/service.hpp. What is reserved is kept there until the
+// Services make the steps: see environment/service.hpp. What is reserved is kept there until the
 // coordinator says how it ends; a service that hears nothing says again what it has reserved.
 //
 // Invariants:

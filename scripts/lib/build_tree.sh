@@ -1,19 +1,22 @@
 # shellcheck shell=bash
-# The build in build/product, which scripts/dsys runs and scripts/install installs. They set $root first.
-# Written for the bash and sed of macOS too.
-build=${root:?}/build/product
-inside=$build/inside.txt  # the names of those in the program, in one line
-tools=${XDG_DATA_HOME:-$HOME/.local/share}/dsys/tools  # of scripts/setup conda
+# The one build tree, build/default, which scripts/dsys, install, test, and check share. They set $root first.
+# This file must also work with the bash and sed of macOS.
+build=${root:?}/build/default
+inside=$build/inside.txt  # the problems and parts that are in the program, on one line
+tools=${XDG_DATA_HOME:-$HOME/.local/share}/dsys/tools  # installed by scripts/setup conda
 
-# A line each: the name, and the alias if there is one.
-known_problems() { sed -nE 's/^dsys_problem\(([a-z0-9_]+) "?([a-z0-9_]*)"? .*/\1 \2/p' "$root/problems/CMakeLists.txt"; }
+known_problems() { sed -nE 's/^dsys_problem\(([a-z0-9_]+) .*/\1/p' "$root/problems/CMakeLists.txt"; }
+optional_parts() { sed -nE 's/^dsys_optional_part\(([a-z]+) .*/\1/p' "$root/apps/dsys/CMakeLists.txt"; }
 
-# These names, and those that are in the program already.
+# The whole program, except for gRPC, which needs more packages.
+whole_program() { { known_problems && optional_parts; } | xargs; }
+
+# These names, and those that are already in the program.
 with_those_inside() { { cat "$inside" 2>/dev/null || true; echo "$*"; } | tr ' ' '\n' | sort -u | xargs; }
 
 has_grpc() { [[ " $1 " == *" grpc "* ]]; }
 
-# Installs what is missing. From then on this shell takes the tools of conda-forge, if they were ever fetched.
+# Installs what is missing. From then on, this shell uses the tools from conda-forge if they were ever fetched.
 get_tools() {
   "$root/scripts/setup" build
   ! has_grpc "$1" || "$root/scripts/setup" grpc
@@ -21,15 +24,21 @@ get_tools() {
   export PATH=$tools/bin:$PATH CMAKE_PREFIX_PATH=$tools
 }
 
-# build_product "NAME..."
-build_product() {
-  local targets=(dsys)
+# configure "NAME..." [CMAKE_OPTION...]. Tests stay off until an option turns them on.
+configure() {
+  local defaults=(-DDSYS_WITH="${1// /;}")
+  [ -e "$build/CMakeCache.txt" ] || defaults+=(-DDSYS_TESTS=OFF)
+  (cd "$root" && cmake --preset default "${defaults[@]}" "${@:2}" >/dev/null)
+}
+
+# build_program "NAME..." [TARGET...]: builds the configured program, and the other targets with it.
+build_program() {
+  local targets=(dsys "${@:2}")
   ! has_grpc "$1" || targets+=(dsys-grpc)
-  (cd "$root" && cmake --preset product "-DDSYS_WITH=${1// /;}" >/dev/null)
   cmake --build "$build" --target "${targets[@]}"
   touch "$build/dsys"
   echo "$1" >"$inside"
 }
 
-# What else must be typed, if the shell does not look in this folder.
+# What the user must type if this folder is not on the PATH.
 path_line() { [[ :$PATH: == *:"$1":* ]] || printf 'export PATH=%q:"%s"\n' "$1" "\$PATH"; }

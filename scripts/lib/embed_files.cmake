@@ -1,4 +1,4 @@
-# Writes the file of dsys_embed. The standard promises literals of 64 KB only; g++ and clang have no limit.
+# Writes the source file for dsys_embed (targets.cmake). The standard promises literals of 64 KB only; g++ and clang have no limit.
 string(REPLACE "|" ";" names "${NAMES}")
 file(WRITE ${OUTPUT} "#include \"common/core/embedded.hpp\"\n\n"
   "#pragma GCC diagnostic ignored \"-Woverlength-strings\"\n\nnamespace ${NAMESPACE} {\n"

@@ -30,7 +30,7 @@ if(DSYS_LINK STREQUAL "shared")
 endif()
 
 # Whoever hands a library on hands its licence on; Debian has each in one file.
-set(libraries libfmt-dev libcmark-gfm-dev libcli11-dev nlohmann-json3-dev)
+set(libraries libfmt-dev libcmark-gfm-dev libutf8proc-dev libcli11-dev nlohmann-json3-dev)
 if(DSYS_LINK STREQUAL "static")
   list(APPEND libraries libc6 libstdc++6)
 endif()

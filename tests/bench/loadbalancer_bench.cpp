@@ -2,7 +2,6 @@
 // requests a second the comparison of `dsys lb` simulates (`items`).
 #include "problems/loadbalancer/commands/affinity.hpp"
 #include "problems/loadbalancer/commands/load.hpp"
-#include "problems/loadbalancer/commands/shared_pool.hpp"
 
 #include <benchmark/benchmark.h>
 
@@ -103,14 +102,6 @@ void by_key(benchmark::State& state) {
 }
 BENCHMARK(by_key<RingHash>)->Arg(5)->Arg(1000);
 BENCHMARK(by_key<Maglev>)->Arg(5)->Arg(1000);
-
-// The same pick by many threads: what is more than for one is the price of the counter they share.
-void shared_turns(benchmark::State& state) {
-  static SharedPool pool({{"b1"}, {"b2"}, {"b3"}, {"b4"}, {"b5"}});
-  SharedPool::Picker picker(pool);
-  for (auto _ : state) benchmark::DoNotOptimize(picker.take_turn().backend());
-}
-BENCHMARK(shared_turns)->Threads(1)->Threads(2)->Threads(8);
 
 void simulated_requests(benchmark::State& state, const char* policy) {
   const Question question{.length = 1000s};

@@ -1,4 +1,4 @@
-// The messages of given/api.hpp as the bytes of one connection to ZooKeeper, and back.
+// The messages of environment/api.hpp as the bytes of one connection to ZooKeeper, and back.
 //
 // No client library stands between: the node connects, pings and counts its session's time by
 // itself, and a library would do all that a second time, and hide it.

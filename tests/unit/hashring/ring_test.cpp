@@ -3,7 +3,7 @@
 #include "common/core/assert.hpp"
 #include "common/core/hash.hpp"
 #include "problems/hashring/commands/balance.hpp"
-#include "problems/hashring/commands/published.hpp"
+#include "tests/unit/hashring/published.hpp"
 #include "tests/unit/hashring/rings.hpp"
 
 #include <doctest/doctest.h>

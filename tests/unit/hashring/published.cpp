@@ -1,4 +1,4 @@
-#include "problems/hashring/commands/published.hpp"
+#include "tests/unit/hashring/published.hpp"
 
 #include <utility>
 
