@@ -1,5 +1,5 @@
-"""The program on real systems, as a user runs it. `scripts/check live` runs these tests, and
-`scripts/check engines` also those that are marked `long` or `rounds`. DSYS names the program."""
+"""Runs dsys against real systems, as a user would. `scripts/check all engines` runs these tests,
+including those marked `long` or `rounds`. The environment variable DSYS names the program."""
 
 import os
 
@@ -8,7 +8,7 @@ from program import Program
 
 
 def pytest_configure(config):
-    config.addinivalue_line("markers", "long: only for scripts/check engines")
+    config.addinivalue_line("markers", "long: only for scripts/check all engines")
     config.addinivalue_line("markers", "rounds: the same, and it prints what it has counted")
 
 

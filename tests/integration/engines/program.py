@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[2]
-DSYS = str(Path(os.environ.get("DSYS", ROOT / "build/release/dsys")).resolve())
+ROOT = Path(__file__).resolve().parents[3]
+DSYS = str(Path(os.environ.get("DSYS", ROOT / "build/default/dsys")).resolve())
 HANG = 600  # seconds after which a test gives up; nothing is judged by time
 
 
@@ -113,7 +113,7 @@ class Program:
     def solution(self, problem, language="python"):
         """The folder of a kit with the whole solution in it."""
         assert self.run(f"{problem} start mine --lang {language}").returncode == 0
-        solved = ROOT / "tests" / problem / "solutions" / language
+        solved = ROOT / "problems" / problem / "solutions" / language
         shutil.copytree(solved, self.folder / "mine", dirs_exist_ok=True)
         return "mine"
 
