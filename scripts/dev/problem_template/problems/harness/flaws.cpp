@@ -1,7 +1,7 @@
 // The usual mistakes: each is the reference with one thing replaced.
 #include "common/properties/flaw.hpp"
+#include "problems/newproblem/harness/parts.hpp"
 #include "problems/newproblem/node.hpp"
-#include "problems/newproblem/parts.hpp"
 
 #include <vector>
 

@@ -1,7 +1,7 @@
 // Who takes part in a scenario: the server n1, and the clients c1, c2, ...
 #include "common/problem/casting.hpp"
 #include "problems/newproblem/environment/client.hpp"
-#include "problems/newproblem/parts.hpp"
+#include "problems/newproblem/harness/parts.hpp"
 
 #include <cstdint>
 #include <vector>

@@ -1,4 +1,4 @@
-#include "problems/newproblem/parts.hpp"
+#include "problems/newproblem/harness/parts.hpp"
 
 namespace dsys::newproblem {
 

@@ -1,6 +1,6 @@
 // What must hold, judged from outside.
 #include "common/properties/checker_support.hpp"
-#include "problems/newproblem/parts.hpp"
+#include "problems/newproblem/harness/parts.hpp"
 
 #include <fmt/format.h>
 
