@@ -180,35 +180,8 @@ bool read_line(std::istream& input, std::string& line, std::size_t size_max) {
   return true;
 }
 
-std::size_t columns_of(std::string_view text) {
-  std::size_t columns = 0;
-  bool in_escape = false;
-  for (const char letter : text) {
-    if (letter == '\033') in_escape = true;
-    if (!in_escape && !continues_character(letter)) ++columns;
-    if (letter == 'm') in_escape = false;
-  }
-  return columns;
-}
-
-std::vector<std::string> lines_within(std::string_view text, std::size_t columns) {
-  std::vector<std::string> lines{""};
-  std::size_t taken = 0;
-  for (std::size_t start = 0; start < text.size();) {
-    const std::size_t end = std::min(text.find(' ', start), text.size());
-    const std::string_view word = text.substr(start, end - start);
-    start = end + 1;
-    if (word.empty()) continue;
-    const std::size_t size = columns_of(word);
-    if (taken > 0 && taken + 1 + size > columns) {
-      lines.emplace_back();
-      taken = 0;
-    }
-    if (taken > 0) lines.back() += ' ';
-    taken += size + (taken > 0 ? 1 : 0);
-    lines.back() += word;
-  }
-  return lines;
+std::size_t count_code_points(std::string_view text) {
+  return text.size() - static_cast<std::size_t>(std::ranges::count_if(text, continues_character));
 }
 
 }  // namespace dsys

@@ -1,4 +1,5 @@
-// UTF-8 texts on a screen.
+// String helpers: UTF-8 validation, case folding, and escaping. Display width and word wrapping are
+// in common/terminal.
 #pragma once
 
 #include <cstddef>
@@ -6,7 +7,6 @@
 #include <istream>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace dsys {
 
@@ -16,6 +16,8 @@ constexpr bool continues_character(char byte) {
 }
 
 bool is_utf8(std::string_view text);
+
+std::size_t count_code_points(std::string_view text);
 
 constexpr bool is_digit(char letter) {
   return letter >= '0' && letter <= '9';
@@ -46,11 +48,5 @@ std::string xml_text(std::string_view text);
 // The next line, without its end; false at the end of all. One that is longer than that is cut: the
 // rest is the next line.
 bool read_line(std::istream& input, std::string& line, std::size_t size_max);
-
-// Columns that a text takes: one for each character, none for the escapes that style it.
-std::size_t columns_of(std::string_view text);
-
-// Broken at blanks into lines of so many columns; a word that is longer has its own. At least one.
-std::vector<std::string> lines_within(std::string_view text, std::size_t columns);
 
 }  // namespace dsys

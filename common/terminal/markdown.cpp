@@ -1,12 +1,13 @@
 #include "common/terminal/markdown.hpp"
 
-#include "common/terminal/markdown_tree.hpp"
 #include "common/terminal/markdown_table.hpp"
-#include "common/terminal/wrapping.hpp"
+#include "common/terminal/markdown_text.hpp"
+#include "common/terminal/markdown_tree.hpp"
+#include "common/terminal/text_width.hpp"
 
 #include <algorithm>
 
-namespace dsys::study {
+namespace dsys::screen {
 namespace {
 
 using Lines = std::vector<std::string>;
@@ -165,4 +166,4 @@ std::vector<std::string> render_markdown(std::string_view text, const MarkdownOp
   return block_lines(read_markdown(text), room, options);
 }
 
-}  // namespace dsys::study
+}  // namespace dsys::screen

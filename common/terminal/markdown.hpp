@@ -3,18 +3,17 @@
 // looks like is the business of whoever calls.
 #pragma once
 
-#include <cstdint>
+#include "common/terminal/wrapping.hpp"
+
 #include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace dsys::study {
-
-enum class TextStyle : std::uint8_t { plain, title, head, strong, emphasis, code, link, faint };
+namespace dsys::screen {
 
 struct MarkdownOptions {
-  // In columns, one a code point. At least 20; text takes 100 at most.
+  // In display columns, at least 20. Prose uses at most 100.
   unsigned width = 80;
   // Lines, bullets and underlined heads in Unicode. Without it heads keep their marks: "## State".
   bool box_characters = false;
@@ -25,4 +24,4 @@ struct MarkdownOptions {
 // Lines without a line end. Only lines of code may be wider than asked: code is never changed.
 std::vector<std::string> render_markdown(std::string_view text, const MarkdownOptions& options);
 
-}  // namespace dsys::study
+}  // namespace dsys::screen

@@ -1,13 +1,13 @@
 #include "common/terminal/markdown_table.hpp"
 
-#include "common/terminal/wrapping.hpp"
+#include "common/terminal/markdown_text.hpp"
 
 #include <algorithm>
 #include <numeric>
 #include <string_view>
 #include <utility>
 
-namespace dsys::study {
+namespace dsys::screen {
 namespace {
 
 using Lines = std::vector<std::string>;
@@ -181,4 +181,4 @@ std::vector<std::string> table_lines(const Block& table, std::size_t width,
   return grid_lines(table, {.widths = widened(words, whole, space)}, options);
 }
 
-}  // namespace dsys::study
+}  // namespace dsys::screen

@@ -3,15 +3,16 @@
 //   their cells wrapped; and one row below the other, each cell a line behind its head.
 #pragma once
 
+#include "common/terminal/markdown.hpp"
 #include "common/terminal/markdown_tree.hpp"
 
 #include <cstddef>
 #include <string>
 #include <vector>
 
-namespace dsys::study {
+namespace dsys::screen {
 
 std::vector<std::string> table_lines(const Block& table, std::size_t width,
                                      const MarkdownOptions& options);
 
-}  // namespace dsys::study
+}  // namespace dsys::screen

@@ -2,7 +2,7 @@
 // and a link is its text followed by its target in parentheses.
 #pragma once
 
-#include "common/terminal/markdown.hpp"
+#include "common/terminal/wrapping.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -10,13 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::study {
-
-// Blanks in the text are where a line may end; a '\n' is where it must.
-struct Span {
-  TextStyle style = TextStyle::plain;
-  std::string text{};
-};
+namespace dsys::screen {
 
 enum class BlockKind : std::uint8_t {
   document,
@@ -35,6 +29,7 @@ enum class BlockKind : std::uint8_t {
 
 enum class Alignment : std::uint8_t { left, centre, right };
 
+// A '\n' in the text of a block is a hard line break.
 struct Block {
   BlockKind kind = BlockKind::document;
   unsigned number = 0;                    // of a heading its level, of a list its first number
@@ -47,4 +42,4 @@ struct Block {
 // Never fails: any text is some Markdown.
 Block read_markdown(std::string_view text);
 
-}  // namespace dsys::study
+}  // namespace dsys::screen

@@ -3,8 +3,9 @@
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
 #include "common/os/temporary_folder.hpp"
-#include "common/terminal/folding.hpp"
 #include "common/terminal/paging.hpp"
+#include "common/terminal/text_width.hpp"
+#include "common/terminal/wrapping.hpp"
 
 #include <fmt/format.h>
 #include <sys/ioctl.h>
@@ -76,6 +77,13 @@ std::string_view escape_of(Style style) {
   return "";
 }
 
+// Wraps the text if standard error is a terminal.
+std::string fitted_to_errors(std::string_view text) {
+  winsize size{};
+  if (ioctl(STDERR_FILENO, TIOCGWINSZ, &size) != 0) return std::string(text);
+  return fitted(text, size.ws_col >= 20 ? size.ws_col : 80U);
+}
+
 // A reader of a pipe has gone away: nobody is left to tell, so the program ends quietly.
 [[noreturn]] void leave_quietly() {
   std::_Exit(0);
@@ -132,11 +140,11 @@ void Terminal::part(std::string_view text) {
 
 void Terminal::paragraph(std::string_view text, unsigned indent) {
   constexpr unsigned readable = 100;  // longer lines of prose are hard to follow
-  wrap(std::string(indent, ' '), text, std::min(width_, readable));
+  write_wrapped(std::string(indent, ' '), text, std::min(width_, readable));
 }
 
 void Terminal::labelled(std::string_view label, std::string_view text) {
-  wrap(label, text, width_);
+  write_wrapped(label, text, width_);
 }
 
 void Terminal::prompt(std::string_view text) {
@@ -144,7 +152,7 @@ void Terminal::prompt(std::string_view text) {
   flush();
 }
 
-void Terminal::wrap(std::string_view label, std::string_view text, unsigned width) {
+void Terminal::write_wrapped(std::string_view label, std::string_view text, unsigned width) {
   const std::size_t limit = std::max(width, 40U);
   const std::size_t indent = columns_of(label);
   const std::size_t room = limit > indent ? limit - indent : 1;

@@ -54,7 +54,7 @@ class Terminal {
   void finish();
 
  private:
-  void wrap(std::string_view label, std::string_view text, unsigned width);
+  void write_wrapped(std::string_view label, std::string_view text, unsigned width);
 
   bool is_file_ = true;
   bool colour_ = false;

@@ -1,172 +1,195 @@
 #include "common/terminal/wrapping.hpp"
 
+#include "common/core/text.hpp"
+#include "common/terminal/text_width.hpp"
+
 #include <algorithm>
 #include <utility>
 
-namespace dsys::study {
+namespace dsys::screen {
 namespace {
 
-// Pieces of several styles may touch: the comma after a strong word belongs to the word.
 struct Word {
-  std::vector<Span> pieces{};
-  std::size_t columns = 0;
+  std::size_t spaces_before = 0;
+  StyledText text{};  // empty only for a blank line
   bool ends_line = false;
-
-  void append(TextStyle style, std::string_view text) {
-    const bool continues = !pieces.empty() && pieces.back().style == style;
-    if (!continues) pieces.push_back({style, {}});
-    pieces.back().text += text;
-    columns += columns_of(text);
-  }
 };
 
-void end_word(std::vector<Word>& words) {
-  if (!words.back().pieces.empty()) words.emplace_back();
-}
-
-// The blank before the line end has opened an empty word, unless the line is empty.
-void end_line(std::vector<Word>& words) {
-  const bool follows_blank =
-      words.back().pieces.empty() && words.size() > 1 && !words[words.size() - 2].ends_line;
-  if (follows_blank) words.pop_back();
-  words.back().ends_line = true;
-  words.emplace_back();
-}
-
-void add_words(TextStyle style, std::string_view text, std::vector<Word>& words) {
-  while (!text.empty()) {
-    const std::size_t size = std::min(text.find_first_of(" \t\n"), text.size());
-    if (size > 0) words.back().append(style, text.substr(0, size));
-    if (size == text.size()) return;
-    if (text[size] == '\n') {
-      end_line(words);
-    } else {
-      end_word(words);
-    }
-    text.remove_prefix(size + 1);
+// The last element of `words` is the word being read, which may still be empty.
+void add_separator(char separator, std::vector<Word>& words) {
+  if (!words.back().text.spans.empty()) words.emplace_back();
+  if (separator != '\n') {
+    ++words.back().spaces_before;
+  } else if (words.size() > 1 && !words[words.size() - 2].ends_line) {
+    words[words.size() - 2].ends_line = true;
+  } else {
+    words.back().ends_line = true;
+    words.emplace_back();
   }
 }
 
-std::vector<Word> words_of(const std::vector<Span>& text, const MarkdownOptions& options) {
+std::vector<Word> words_of(const std::vector<Span>& text, Whitespace whitespace) {
+  const std::string_view separators =
+      whitespace == Whitespace::collapse_keep_newlines ? " \t\n" : " ";
   std::vector<Word> words(1);
   for (const Span& span : text) {
-    const bool needs_marks = span.style == TextStyle::code && !options.paint;
-    add_words(span.style, needs_marks ? "`" + span.text + "`" : span.text, words);
+    for (std::string_view rest = span.text; !rest.empty();) {
+      const std::size_t size = std::min(rest.find_first_of(separators), rest.size());
+      words.back().text.append(span.style, rest.substr(0, size));
+      if (size == rest.size()) break;
+      add_separator(rest[size], words);
+      rest.remove_prefix(size + 1);
+    }
   }
-  if (words.back().pieces.empty()) words.pop_back();
+  if (words.back().text.spans.empty()) words.pop_back();
   return words;
 }
 
-// Characters with all their bytes.
-std::vector<std::string_view> characters_of(std::string_view text) {
-  std::vector<std::string_view> characters;
+// Appends the text to the last fragment, and starts a new fragment whenever that one is full. A
+// combining mark has no width, so it stays with its base character.
+void append_characters(TextStyle style, std::string_view text, std::size_t width,
+                       std::vector<Word>& fragments) {
   while (!text.empty()) {
     std::size_t size = 1;
     while (size < text.size() && continues_character(text[size])) ++size;
-    characters.push_back(text.substr(0, size));
+    const std::string_view character = text.substr(0, size);
+    const std::size_t used = fragments.back().text.columns;
+    const std::size_t columns = columns_of(character);
+    if (used > 0 && columns > 0 && used + columns > width) fragments.emplace_back();
+    fragments.back().text.append(style, character);
     text.remove_prefix(size);
   }
-  return characters;
 }
 
-// Parts that end behind a comma or the like: where a word that is too wide is cut first.
-std::vector<Span> parts_of(const Word& word) {
-  constexpr std::string_view ends_part = ",;:/=";
-  std::vector<Span> parts;
-  for (const Span& piece : word.pieces) {
-    std::string_view rest = piece.text;
-    while (!rest.empty()) {
-      const std::size_t end = rest.find_first_of(ends_part);
-      const std::size_t size = end == std::string_view::npos ? rest.size() : end + 1;
-      parts.push_back({piece.style, std::string(rest.substr(0, size))});
-      rest.remove_prefix(size);
+std::vector<Word> split_long_word(const Word& word, std::size_t width) {
+  std::vector<Word> fragments{{.spaces_before = word.spaces_before}};
+  for (const Span& span : word.text.spans) {
+    for (std::string_view rest = span.text; !rest.empty();) {
+      const std::size_t last = std::min(rest.find_first_of(",;:/="), rest.size() - 1);
+      const std::string_view part = rest.substr(0, last + 1);
+      const std::size_t columns = columns_of(part);
+      if (columns <= width && fragments.back().text.columns + columns > width) {
+        fragments.emplace_back();
+      }
+      append_characters(span.style, part, width, fragments);
+      rest.remove_prefix(part.size());
     }
   }
-  return parts;
+  fragments.back().ends_line = word.ends_line;
+  return fragments;
 }
 
-std::vector<Word> cut(const Word& word, std::size_t width) {
-  std::vector<Word> words(1);
-  for (const Span& part : parts_of(word)) {
-    const std::size_t columns = columns_of(part.text);
-    if (columns <= width && words.back().columns + columns > width) words.emplace_back();
-    for (const std::string_view character : characters_of(part.text)) {
-      if (words.back().columns == width) words.emplace_back();
-      words.back().append(part.style, character);
-    }
+// Adds a word to the last line, or to a new line if it does not fit.
+void place_word(const Word& word, const WrapOptions& options, std::vector<StyledText>& lines) {
+  const std::size_t used = lines.back().columns;
+  const std::size_t columns = word.text.columns;
+  std::size_t spaces = word.spaces_before;
+  if (options.whitespace != Whitespace::preserve) spaces = used > 0 ? 1 : 0;
+
+  const bool may_overflow = columns > options.width && options.long_words == LongWords::overflow;
+  if (used + spaces + columns > options.width && !may_overflow) {
+    if (used > 0) lines.emplace_back();
+    spaces = std::min(options.hanging_indent, options.width - std::min(columns, options.width));
   }
-  words.back().ends_line = word.ends_line;
-  return words;
+
+  // A space between two words of one style has that style, so an underline has no gaps.
+  StyledText& line = lines.back();
+  const std::vector<Span>& spans = word.text.spans;
+  const bool is_same_style =
+      !line.spans.empty() && !spans.empty() && line.spans.back().style == spans.front().style;
+  line.append(is_same_style ? spans.front().style : TextStyle::plain, std::string(spaces, ' '));
+  for (const Span& span : spans) line.append(span.style, span.text);
+  if (word.ends_line) lines.emplace_back();
 }
 
-class LineBreaker {
- public:
-  LineBreaker(std::size_t width, const MarkdownOptions& options)
-      : width_(std::max<std::size_t>(width, 1)), options_(options) {}
-
-  void add(const Word& word) {
-    if (word.columns <= width_) return place(word);
-    for (const Word& part : cut(word, width_)) place(part);
+// Returns at least one line.
+std::vector<std::string> wrap_string(std::string_view text, const WrapOptions& options) {
+  std::vector<std::string> lines;
+  for (StyledText& line : wrap({{.text = std::string(text)}}, options)) {
+    lines.push_back(std::move(line.spans.front().text));
   }
+  if (lines.empty()) lines.emplace_back();
+  return lines;
+}
 
-  std::vector<TextLine> finished() {
-    if (!line_.pieces.empty()) end();
-    return std::move(lines_);
+std::vector<std::string> with_closed_styles(std::vector<std::string> lines) {
+  constexpr std::string_view reset = "\033[0m";
+  std::string open;
+  for (std::string& line : lines) {
+    line.insert(std::min(line.find_first_not_of(' '), line.size()), std::exchange(open, {}));
+    const std::size_t last = line.rfind('\033');
+    if (last == std::string::npos || line.compare(last, reset.size(), reset) == 0) continue;
+    open = line.substr(last, line.find('m', last) + 1 - last);
+    line += reset;
   }
+  return lines;
+}
 
- private:
-  void place(const Word& word) {
-    const bool is_first = line_.pieces.empty();
-    const bool fits = line_.columns + 1 + word.columns <= width_;
-    if (!is_first && !fits) end();
-    if (!is_first && fits && !word.pieces.empty()) add_blank(word.pieces.front().style);
-    for (const Span& piece : word.pieces) line_.append(piece.style, piece.text);
-    if (word.ends_line) end();
+// Returns where the last table column starts that still leaves room for text. Table columns are
+// separated by two or more spaces.
+std::size_t last_table_column(std::string_view line, std::size_t width) {
+  std::size_t column = 0;
+  for (std::size_t gap = line.find("  "); gap != std::string_view::npos;
+       gap = line.find("  ", gap)) {
+    gap = line.find_first_not_of(' ', gap);
+    const std::size_t start = columns_of(line.substr(0, gap));
+    if (start > width * 3 / 5) break;
+    column = start;
   }
+  return column;
+}
 
-  // A blank inside a strong or linked text is strong or linked too.
-  void add_blank(TextStyle next) {
-    const bool is_inside = line_.pieces.back().style == next;
-    line_.append(is_inside ? next : TextStyle::plain, " ");
-  }
-
-  void end() {
-    TextLine line{.text = {}, .columns = line_.columns};
-    for (const Span& piece : line_.pieces) line.text += painted(options_, piece.style, piece.text);
-    lines_.push_back(std::move(line));
-    line_ = {};
-  }
-
-  std::size_t width_;
-  const MarkdownOptions& options_;
-  Word line_;
-  std::vector<TextLine> lines_;
-};
+std::string fitted_line(std::string_view line, std::size_t width) {
+  if (columns_of(line) <= width) return std::string(line);
+  const WrapOptions options{.width = width,
+                            .hanging_indent = last_table_column(line, width),
+                            .whitespace = Whitespace::preserve,
+                            .long_words = LongWords::overflow};
+  std::string out;
+  for (const std::string& row : with_closed_styles(wrap_string(line, options))) out += row + '\n';
+  out.pop_back();
+  return out;
+}
 
 }  // namespace
 
-std::string repeated(std::string_view piece, std::size_t times) {
-  std::string text;
-  for (std::size_t i = 0; i < times; ++i) text += piece;
-  return text;
+void StyledText::append(TextStyle style, std::string_view text) {
+  if (text.empty()) return;
+  if (spans.empty() || spans.back().style != style) spans.push_back({style, {}});
+  spans.back().text += text;
+  columns += columns_of(text);
 }
 
-std::string painted(const MarkdownOptions& options, TextStyle style, std::string_view text) {
-  if (!options.paint || style == TextStyle::plain || text.empty()) return std::string(text);
-  return options.paint(style, text);
+std::vector<StyledText> wrap(const std::vector<Span>& text, const WrapOptions& options) {
+  std::vector<StyledText> lines(1);
+  for (const Word& word : words_of(text, options.whitespace)) {
+    if (word.text.columns > options.width && options.long_words == LongWords::split) {
+      for (const Word& part : split_long_word(word, options.width)) {
+        place_word(part, options, lines);
+      }
+    } else {
+      place_word(word, options, lines);
+    }
+  }
+  if (lines.back().spans.empty()) lines.pop_back();
+  return lines;
 }
 
-std::vector<TextLine> wrapped(const std::vector<Span>& text, std::size_t width,
-                              const MarkdownOptions& options) {
-  LineBreaker breaker(width, options);
-  for (const Word& word : words_of(text, options)) breaker.add(word);
-  return breaker.finished();
+std::vector<std::string> lines_within(std::string_view text, std::size_t columns) {
+  return wrap_string(text, {.width = columns});
 }
 
-std::size_t columns_of_longest_word(const std::vector<Span>& text, const MarkdownOptions& options) {
-  std::size_t longest = 0;
-  for (const Word& word : words_of(text, options)) longest = std::max(longest, word.columns);
-  return longest;
+std::vector<std::string> styled_lines_within(std::string_view text, std::size_t columns) {
+  return with_closed_styles(lines_within(text, columns));
 }
 
-}  // namespace dsys::study
+std::string fitted(std::string_view text, std::size_t width) {
+  std::string out;
+  for (std::size_t end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
+    out += fitted_line(text.substr(0, end), width) + '\n';
+    text.remove_prefix(end + 1);
+  }
+  return out + fitted_line(text, width);
+}
+
+}  // namespace dsys::screen

@@ -1,5 +1,6 @@
 // Markdown as it appears on a screen.
 #include "common/terminal/markdown.hpp"
+#include "common/terminal/text_width.hpp"
 #include "tests/support/paths.hpp"
 
 #include <doctest/doctest.h>
@@ -13,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-using namespace dsys::study;
+using namespace dsys::screen;
 
 namespace {
 
@@ -36,12 +37,6 @@ std::string named(TextStyle style, std::string_view text) {
 
 Lines painted(std::string_view text, unsigned width = 80) {
   return render_markdown(text, {.width = width, .paint = named});
-}
-
-std::size_t columns_of(std::string_view text) {
-  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char letter) {
-    return (static_cast<unsigned char>(letter) & 0xC0U) != 0x80U;
-  }));
 }
 
 // --- The readings ---
