@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 
 namespace dsys {
@@ -30,5 +31,7 @@ std::optional<NodeId> parse_node_id(std::string_view text) {
 
 fmt::format_context::iterator fmt::formatter<dsys::NodeId>::format(dsys::NodeId node,
                                                                    fmt::format_context& context) {
-  return fmt::format_to(context.out(), "{}", dsys::to_string(node));
+  // fmt::format_to would instantiate all of fmt's formatting code in this file.
+  const std::string text = dsys::to_string(node);
+  return std::copy(text.begin(), text.end(), context.out());
 }
