@@ -3,6 +3,7 @@
 #pragma once
 
 #include "common/core/describe.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/time.hpp"
 #include "common/core/type.hpp"
 
@@ -48,7 +49,7 @@ void encode(std::string& out, const T& value) {
     value.encode_to(out);
   } else if constexpr (std::is_same_v<T, Duration>) {
     encode(out, value.count());
-  } else if constexpr (made_of<std::pair, T>) {
+  } else if constexpr (made_of<std::pair, T> || made_of<MapEntry, T>) {
     encode(out, value.first);
     encode(out, value.second);
   } else if constexpr (made_of<std::optional, T>) {

@@ -5,6 +5,7 @@
 #include "common/core/describe.hpp"
 #include "common/core/encode.hpp"
 #include "common/core/node_id.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/time.hpp"
 
 #include <boost/pfr/core.hpp>
@@ -77,7 +78,7 @@ void append_inspected(std::string& out, const T& value) {
     out += std::to_string(value);
   } else if constexpr (std::is_same_v<T, std::string> || std::is_same_v<T, std::string_view>) {
     out += value;
-  } else if constexpr (made_of<std::pair, T>) {
+  } else if constexpr (made_of<std::pair, T> || made_of<MapEntry, T>) {
     append_inspected(out, value.first);
     out += ": ";
     append_inspected(out, value.second);

@@ -5,6 +5,7 @@
 #include "common/core/describe.hpp"
 #include "common/core/encode.hpp"
 #include "common/core/node_id.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/time.hpp"
 #include "common/core/type.hpp"
 
@@ -86,9 +87,10 @@ constexpr bool is_renameable() {
     return false;
   } else if constexpr (made_of<std::pair, T>) {
     return is_renameable<typename T::first_type>() && is_renameable<typename T::second_type>();
-  } else if constexpr (made_of<std::map, T>) {
+  } else if constexpr (made_of<std::map, T> || made_of<Map, T>) {
     return is_renameable<typename T::key_type>() && is_renameable<typename T::mapped_type>();
-  } else if constexpr (made_of<std::optional, T> || made_of<std::set, T> || Sequence<T>) {
+  } else if constexpr (made_of<std::optional, T> || made_of<std::set, T> || made_of<Set, T> ||
+                       Sequence<T>) {
     return is_renameable<typename T::value_type>();
   } else {
     return detail::are_fields_renameable<T>();
@@ -108,15 +110,15 @@ void rename(T& value, const Renaming& names) {
     rename(value.second, names);
   } else if constexpr (made_of<std::optional, T>) {
     if (value) rename(*value, names);
-  } else if constexpr (made_of<std::map, T>) {
+  } else if constexpr (made_of<std::map, T> || made_of<Map, T>) {
     T renamed;
-    for (const auto& [key, mapped] : value) {
-      auto entry = std::pair(key, mapped);
-      rename(entry, names);
-      renamed.insert(std::move(entry));
+    for (auto& [key, mapped] : value) {
+      auto new_key = key;
+      rename(new_key, names);
+      rename(renamed.try_emplace(new_key, std::move(mapped)).first->second, names);
     }
     value = std::move(renamed);
-  } else if constexpr (made_of<std::set, T>) {
+  } else if constexpr (made_of<std::set, T> || made_of<Set, T>) {
     T renamed;
     for (auto key : value) {
       rename(key, names);
