@@ -2,21 +2,22 @@
 // the files of properties only.
 #pragma once
 
-#include "common/properties/property.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/rename.hpp"
+#include "common/properties/property.hpp"
 #include "common/trace/event.hpp"
 
 #include <array>
 #include <cstddef>
-#include <set>
 #include <string>
 
 namespace dsys::check {
 
 // What `map[key]` would be, of a map that must stay as it is, as those of facts must.
-template <typename Map>
-const typename Map::mapped_type& value_at(const Map& map, const typename Map::key_type& key) {
-  static const typename Map::mapped_type none{};
+template <typename AnyMap>
+const typename AnyMap::mapped_type& value_at(const AnyMap& map,
+                                             const typename AnyMap::key_type& key) {
+  static const typename AnyMap::mapped_type none{};
   const auto found = map.find(key);
   return found == map.end() ? none : found->second;
 }
@@ -44,7 +45,7 @@ class Roll {
  public:
   void insert(NodeId node) { count(node) += nodes_.insert(node).second ? 1 : 0; }
   void erase(NodeId node) { count(node) -= static_cast<unsigned>(nodes_.erase(node)); }
-  const std::set<NodeId>& nodes() const { return nodes_; }
+  const Set<NodeId>& nodes() const { return nodes_; }
   unsigned with(char letter) const { return counts_[place_of(letter)]; }
 
   void encode_to(std::string& out) const;
@@ -54,7 +55,7 @@ class Roll {
   static std::size_t place_of(char letter) { return static_cast<std::size_t>(letter - 'a'); }
   unsigned& count(NodeId node) { return counts_[place_of(node_letter(node))]; }
 
-  std::set<NodeId> nodes_;
+  Set<NodeId> nodes_;
   std::array<unsigned, 26> counts_{};
 };
 
@@ -67,9 +68,9 @@ class Calm {
   void observe(const Event& event);
 
   Time since() const { return since_; }
-  const std::set<NodeId>& up() const { return up_.nodes(); }
+  const Set<NodeId>& up() const { return up_.nodes(); }
   // Who started, or was sent something in vain.
-  const std::set<NodeId>& members() const { return members_.nodes(); }
+  const Set<NodeId>& members() const { return members_.nodes(); }
 
   // Of those whose names begin with this letter.
   unsigned up_with(char letter) const { return up_.with(letter); }

@@ -1,4 +1,5 @@
 // CA-S1, CA-S7, CA-S13 and CA-S14: what users are told, and when.
+#include "common/core/ordered.hpp"
 #include "problems/cache/properties/desks.hpp"
 
 #include <fmt/format.h>
@@ -6,7 +7,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -57,7 +57,7 @@ struct WritesAreInTheDatabase {
   const Roles& roles;
   const Wants& wants;
   const Rows& rows;
-  std::map<std::string, std::int64_t> owed{};  // writes that were asked for, and not made
+  Map<std::string, std::int64_t> owed{};  // writes that were asked for, and not made
 
   Reason observe(const Event& event) {
     Reason reason = judge(event);
@@ -106,7 +106,7 @@ struct OwnCopiesAreYoung {
   const Weather& weather;
   const Roles& roles;
   const Wants& wants;
-  std::map<NodeId, std::map<std::string, Inquiry>> latest{};
+  Map<NodeId, Map<std::string, Inquiry>> latest{};
 
   Reason observe_before(const Event& event) {
     Reason reason = judge(event);
@@ -155,13 +155,13 @@ struct TheOwnerHearsFirst {
   static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
                                     EventKind::send};
   struct Telling {
-    std::map<std::string, std::map<Version, std::pair<NodeId, Time>>> told{};  // whom, and when
-    std::map<std::string, Version> confirmed{};
-    std::map<NodeId, Time> silent_since{};  // of caches that owe an answer
+    Map<std::string, Map<Version, std::pair<NodeId, Time>>> told{};  // whom, and when
+    Map<std::string, Version> confirmed{};
+    Map<NodeId, Time> silent_since{};  // of caches that owe an answer
   };
   const Desks& desks;
   const Wants& wants;
-  std::map<NodeId, Telling> all{};
+  Map<NodeId, Telling> all{};
 
   Reason observe_before(const Event& event) {
     const CacheConfig* const config = desks.roles.application(event.node);

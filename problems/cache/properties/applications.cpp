@@ -1,4 +1,5 @@
 // CA-S6 and CA-Q3: how applications share the keys out among the caches.
+#include "common/core/ordered.hpp"
 #include "problems/cache/properties/checkers.hpp"
 
 #include <fmt/format.h>
@@ -7,9 +8,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -25,14 +24,14 @@ struct AllAgreeOnOwners {
                                     EventKind::send};
   struct List {
     std::vector<Listed> caches{};
-    std::map<std::string, NodeId> owners{};
+    Map<std::string, NodeId> owners{};
   };
   const Roles& roles;
-  std::map<NodeId, ListVersion> highest{};  // that was told
-  std::map<NodeId, ListVersion> goes_by{};  // as it says
-  std::map<NodeId, Time> told_at{};
-  std::map<ListVersion, List> lists{};
-  std::set<std::tuple<NodeId, NodeId, std::string, Version>> changes{};  // who has told whom
+  Map<NodeId, ListVersion> highest{};  // that was told
+  Map<NodeId, ListVersion> goes_by{};  // as it says
+  Map<NodeId, Time> told_at{};
+  Map<ListVersion, List> lists{};
+  Set<std::tuple<NodeId, NodeId, std::string, Version>> changes{};  // who has told whom
 
   Reason observe(const Event& event) {
     const CacheConfig* const config = roles.application(event.node);
@@ -56,7 +55,7 @@ struct AllAgreeOnOwners {
       return reason ? reason : judge(event, get->key, "asks");
     } else if (const auto* const change = sent<Invalidate>(event)) {
       const bool is_new =
-          changes.emplace(event.node, event.peer, change->key, change->version).second;
+          changes.insert({event.node, event.peer, change->key, change->version}).second;
       if (is_new && !is_between_lists(event)) return judge(event, change->key, "tells");
     }
     return std::nullopt;
@@ -114,8 +113,8 @@ struct AllAgreeOnOwners {
 struct NoCacheIsDrowned {
   const Roles& roles;
   const Weather& weather;
-  std::map<NodeId, std::uint64_t> reads{};
-  std::set<std::string> keys{};
+  Map<NodeId, std::uint64_t> reads{};
+  Set<std::string> keys{};
 
   Reason observe(const Event& event) {
     if (const auto* const get = delivered<Get>(event)) {

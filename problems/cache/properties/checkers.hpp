@@ -1,13 +1,13 @@
 // What several properties of the cache share. Included by their files only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/properties/checker_support.hpp"
 #include "problems/cache/harness/parts.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -47,7 +47,7 @@ struct Weather {
 // What each node was given.
 struct Roles {
   static constexpr std::array heeds{EventKind::emit};
-  std::map<NodeId, CacheConfig> all;
+  Map<NodeId, CacheConfig> all;
 
   void observe(const Event& event) {
     if (const auto* const given = output_of<Given>(event)) all[given->node] = given->config;
@@ -82,12 +82,11 @@ struct Source {
 };
 
 struct Ledger {
-  std::map<std::string, Grant> grants{};
-  std::map<std::string, std::map<Version, Source>> sources{};
-  std::map<std::string, Version> known{};                 // the least that it may serve
-  std::map<std::string, std::map<Version, Time>> told{};  // when it has last confirmed or served it
-  std::map<std::string, Version>
-      heard{};  // the highest in any message: it may refuse what is lower
+  Map<std::string, Grant> grants{};
+  Map<std::string, Map<Version, Source>> sources{};
+  Map<std::string, Version> known{};            // the least that it may serve
+  Map<std::string, Map<Version, Time>> told{};  // when it has last confirmed or served it
+  Map<std::string, Version> heard{};  // the highest in any message: it may refuse what is lower
   Tenure tenure = 0;
 
   const Source* source(const std::string& key, Version version) const {
@@ -109,7 +108,7 @@ struct Ledger {
 struct Ledgers {
   const Roles& roles;
   const Weather& weather;
-  std::map<NodeId, Ledger> all{};
+  Map<NodeId, Ledger> all{};
 
   void observe(const Event& event) {
     const CacheConfig* const config = roles.cache(event.node);
@@ -195,7 +194,7 @@ inline Duration longest_life(const CacheConfig& config, const Row& row) {
 
 struct Rows {
   static constexpr std::array heeds{EventKind::emit};
-  std::map<std::string, std::vector<std::pair<Time, Row>>> all{};  // as they were committed
+  Map<std::string, std::vector<std::pair<Time, Row>>> all{};  // as they were committed
 
   void observe(const Event& event) {
     const auto* const committed = output_of<Committed>(event);

@@ -75,9 +75,9 @@ void note_lease(Desk& desk, const GetReply& reply, const Offer& offer) {
 }
 
 void note_reply(Desk& desk, const Event& event, const GetReply& reply, const CacheConfig& config) {
-  const auto get = desk.gets.extract(reply.call);
-  const bool is_timely = !get.empty() && event.time - get.mapped().at < config.cache_timeout;
-  if (!get.empty() && !is_timely) desk.ill_served.insert(reply.key);
+  const auto get = desk.gets.take(reply.call);
+  const bool is_timely = get && event.time - get->at < config.cache_timeout;
+  if (get && !is_timely) desk.ill_served.insert(reply.key);
   const bool is_hit = reply.outcome == Outcome::hit;
   if (is_hit) note_row(desk, reply.key, reply.row);
   if (reply.lease != 0) note_lease(desk, reply, {event.peer, event.time, is_timely, is_hit});
@@ -90,8 +90,8 @@ void note_reply(Desk& desk, const Event& event, const GetReply& reply, const Cac
 void note_load(Desk& desk, const Load& load, Time now) {
   if (desk.loads.contains(load.call)) return;
   Loading loading{.key = load.key, .at = now};
-  if (const auto unused = desk.offers.extract(load.key)) {
-    const Offer& offer = unused.mapped();
+  if (const auto unused = desk.offers.take(load.key)) {
+    const Offer& offer = *unused;
     loading.has_lease = offer.at == now;
     loading.is_refresh = offer.is_refresh;
     if (loading.has_lease && offer.is_timely) loading.owed_to = offer.cache;
@@ -104,11 +104,11 @@ void note_load(Desk& desk, const Load& load, Time now) {
 // A lease that may be over need not be used.
 void note_loaded(Desk& desk, const Loaded& loaded, Time now, const CacheConfig& config) {
   desk.told_to_wait.erase(loaded.key);
-  const auto open = desk.loads.extract(loaded.call);
-  if (open.empty()) return;
+  const auto open = desk.loads.take(loaded.call);
+  if (!open) return;
   note_row(desk, loaded.key, loaded.row);
-  const bool is_good = now - open.mapped().at < config.lease_time / clock_error;
-  if (open.mapped().owed_to != NodeId{} && is_good) desk.owed.insert(loaded.key);
+  const bool is_good = now - open->at < config.lease_time / clock_error;
+  if (open->owed_to != NodeId{} && is_good) desk.owed.insert(loaded.key);
 }
 
 // Nor need that of a cache which may have lost the key: it has left, or another one has come.

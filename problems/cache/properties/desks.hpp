@@ -2,12 +2,11 @@
 // Included by the files of properties only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "problems/cache/properties/checkers.hpp"
 
 #include <algorithm>
 #include <array>
-#include <map>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,9 +26,9 @@ struct Want {
 struct Wants {
   static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
                                     EventKind::send};
-  using ByAsker = std::map<std::pair<NodeId, RequestNumber>, Want>;
-  std::map<NodeId, ByAsker> all{};   // by application
-  std::map<NodeId, ByAsker> open{};  // those that have no answer yet
+  using ByAsker = Map<std::pair<NodeId, RequestNumber>, Want>;
+  Map<NodeId, ByAsker> all{};   // by application
+  Map<NodeId, ByAsker> open{};  // those that have no answer yet
 
   void observe(const Event& event);
 
@@ -74,15 +73,15 @@ struct Loading {
 };
 
 struct Desk {
-  std::map<Call, Asked> gets{};     // without an answer
-  std::map<Call, Loading> loads{};  // without an answer
-  std::map<std::string, Offer> offers{};
+  Map<Call, Asked> gets{};     // without an answer
+  Map<Call, Loading> loads{};  // without an answer
+  Map<std::string, Offer> offers{};
   // All leases that it ever had, by key, cache and number: whether a row was loaded for them.
-  std::map<std::string, std::map<std::pair<NodeId, LeaseNumber>, bool>> leases{};
-  std::set<std::string> owed{};  // it has the row, and must fill it in
-  std::map<std::string, Time> told_to_wait{};
-  std::map<std::string, Version> written{};  // by itself
-  std::set<std::string> ill_served{};  // an answer came too late, or was older than its own write
+  Map<std::string, Map<std::pair<NodeId, LeaseNumber>, bool>> leases{};
+  Set<std::string> owed{};  // it has the row, and must fill it in
+  Map<std::string, Time> told_to_wait{};
+  Map<std::string, Version> written{};  // by itself
+  Set<std::string> ill_served{};        // an answer came too late, or was older than its own write
   std::vector<Listed> caches{};
   ListVersion list = 0;
   Time listed_at{};
@@ -99,7 +98,7 @@ struct Desks {
   static constexpr std::array heeds{EventKind::start, EventKind::restart,    EventKind::crash,
                                     EventKind::send,  EventKind::power_loss, EventKind::deliver};
   const Roles& roles;
-  std::map<NodeId, Desk> all{};
+  Map<NodeId, Desk> all{};
 
   void observe(const Event& event);
 };

@@ -1,11 +1,11 @@
 // CA-S9, CA-L1 and CA-Q1: who loads, and when.
+#include "common/core/ordered.hpp"
 #include "problems/cache/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,7 +18,7 @@ namespace {
 
 struct OneLoads {
   // Also before a crash; to whom, and for which call.
-  std::map<std::pair<NodeId, LeaseNumber>, std::pair<NodeId, Call>> given{};
+  Map<std::pair<NodeId, LeaseNumber>, std::pair<NodeId, Call>> given{};
 
   Reason judge(const Event& event, const GetReply& reply, const Ledger& ledger,
                const CacheConfig& config, int slack) {
@@ -81,10 +81,10 @@ struct TheyExpireApart {
   static constexpr std::size_t enough = 35;
   struct Batch {
     Time since{};
-    std::map<std::string, Time> ended{};
+    Map<std::string, Time> ended{};
   };
-  std::map<NodeId, Batch> batches{};
-  std::map<std::pair<NodeId, std::string>, Time> served{};  // the latest hit
+  Map<NodeId, Batch> batches{};
+  Map<std::pair<NodeId, std::string>, Time> served{};  // the latest hit
 
   Reason judge(const Event& event, const GetReply& reply, const Ledger& ledger,
                const CacheConfig& config, int /*slack*/) {

@@ -1,4 +1,5 @@
 // CA-S11, CA-S12 and CA-L2: when an application may load a row, and what it does with it.
+#include "common/core/ordered.hpp"
 #include "problems/cache/properties/desks.hpp"
 
 #include <fmt/format.h>
@@ -6,7 +7,6 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -56,7 +56,7 @@ struct CachesAreUsed {
   const Weather& weather;
   Time now{};
   bool has_loaded = false;  // somebody, at this time: only that makes a debt
-  std::map<std::pair<NodeId, std::string>, int> early{};  // in a row
+  Map<std::pair<NodeId, std::string>, int> early{};  // in a row
 
   Reason observe_before(const Event& event) {
     Reason reason;

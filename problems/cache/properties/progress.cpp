@@ -1,10 +1,10 @@
 // CA-L4 and CA-L5: nobody waits for ever, and nobody much longer than agreed.
+#include "common/core/ordered.hpp"
 #include "problems/cache/properties/desks.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -23,17 +23,17 @@ struct EverybodyIsAnswered {
   const Roles& roles;
   const Wants& wants;
   // What a cache under test owes, and to whom.
-  std::map<std::tuple<NodeId, NodeId, Call>, Time> gets{};
-  std::map<std::tuple<NodeId, NodeId, std::string>, std::pair<Version, Time>> changes{};
-  std::map<NodeId, Time> lists{};  // that an application has not confirmed
-  Time no_want_before{};           // none can be overdue until then
+  Map<std::tuple<NodeId, NodeId, Call>, Time> gets{};
+  Map<std::tuple<NodeId, NodeId, std::string>, std::pair<Version, Time>> changes{};
+  Map<NodeId, Time> lists{};  // that an application has not confirmed
+  Time no_want_before{};      // none can be overdue until then
 
   Reason observe(const Event& event) {
     if (event.kind == EventKind::timer) return judge(event.time);
     if (check::is_crash(event)) {
       const auto is_its = [&](const auto& one) { return std::get<0>(one.first) == event.node; };
-      std::erase_if(gets, is_its);
-      std::erase_if(changes, is_its);
+      erase_if(gets, is_its);
+      erase_if(changes, is_its);
       lists.erase(event.node);
     } else if (delivered<SetCaches>(event) != nullptr) {
       if (roles.application(event.node) != nullptr) lists.try_emplace(event.node, event.time);
@@ -128,7 +128,7 @@ struct WaitsEnd {
   const check::Calm& calm;
   const Desks& desks;
   const Wants& wants;
-  std::map<std::pair<NodeId, std::string>, Wait> waits{};
+  Map<std::pair<NodeId, std::string>, Wait> waits{};
 
   Reason observe(const Event& event) {
     if (event.kind == EventKind::timer) return judge(event.time);

@@ -2,6 +2,7 @@
 #include "problems/cache/properties/checkers.hpp"
 
 #include "common/core/hash.hpp"
+#include "common/core/ordered.hpp"
 
 #include <fmt/format.h>
 
@@ -10,9 +11,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -28,7 +27,7 @@ struct ThereIsRoom {
   static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
                                     EventKind::send};
   const Roles& roles;
-  std::map<NodeId, std::set<std::string>> served{};
+  Map<NodeId, Set<std::string>> served{};
 
   Reason observe(const Event& event) {
     if (check::is_crash(event) || delivered<Fill>(event) != nullptr) served.erase(event.node);
@@ -104,8 +103,8 @@ struct TheRightOneGoes {
                                     EventKind::send};
   using Shadows = std::vector<Shadow>;
   const Ledgers& ledgers;
-  std::map<NodeId, Shadows> all{};
-  std::map<NodeId, Tenure> tenures{};
+  Map<NodeId, Shadows> all{};
+  Map<NodeId, Tenure> tenures{};
 
   Reason observe(const Event& event) {
     const CacheConfig* const config = ledgers.roles.cache(event.node);

@@ -1,5 +1,6 @@
 // CP-L1 to CP-L4: whether there is an answer, and the sometimes-properties CP-W1 to CP-W4
 // (witnesses that a run was worth judging).
+#include "common/core/ordered.hpp"
 #include "problems/cap/properties/checkers.hpp"
 
 #include <fmt/format.h>
@@ -7,9 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -25,7 +24,7 @@ constexpr Duration long_way = 100ms;  // a message that takes longer may cost a 
 
 // What each replica has heard from the others, and done itself: of each origin so many updates.
 struct Knowledge {
-  std::map<NodeId, std::map<NodeId, std::uint64_t>> counts;
+  Map<NodeId, Map<NodeId, std::uint64_t>> counts;
 
   void observe(const Event& event) {
     if (is_crash(event)) counts.erase(event.node);  // some may be on its disk
@@ -58,10 +57,10 @@ struct Open {
   };
   const Calm& calm;
   const Knowledge& knowledge;
-  std::map<NodeId, std::vector<One>> at;           // by replica
-  std::map<std::pair<NodeId, NodeId>, Call> last;  // of each replica and client
-  std::optional<One> closed;                       // by the latest event
-  Time oldest = Time::max();                       // none that is ready has waited longer
+  Map<NodeId, std::vector<One>> at;           // by replica
+  Map<std::pair<NodeId, NodeId>, Call> last;  // of each replica and client
+  std::optional<One> closed;                  // by the latest event
+  Time oldest = Time::max();                  // none that is ready has waited longer
 
   void observe(const Event& event) {
     closed = close(event);
@@ -181,7 +180,7 @@ struct Links {
     std::vector<Flight> flights;   // oldest first
     std::optional<Time> failed{};  // when a message was lost last, or came after a long way
   };
-  std::map<std::pair<NodeId, NodeId>, Link> all;
+  Map<std::pair<NodeId, NodeId>, Link> all;
 
   void observe(const Event& event) {
     if (!is_under_test(event.node) || !is_under_test(event.peer)) return;
@@ -208,7 +207,7 @@ struct Refusals {
   const Promise& promise;
   const Open& open;
   const Links& links;
-  std::set<NodeId> has_refused;  // replicas, for a reason
+  Set<NodeId> has_refused;  // replicas, for a reason
 
   // Who is refused without one, and whether its replica had to refuse before.
   struct Refusal {

@@ -1,6 +1,7 @@
 // What several properties of the store share. Included by their files only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/properties/checker_support.hpp"
 #include "problems/cap/harness/parts.hpp"
 
@@ -9,7 +10,6 @@
 
 #include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -49,7 +49,7 @@ struct Promise {
 // What clients have asked their replicas for.
 struct Requests {
   static constexpr std::array heeds{EventKind::deliver};
-  std::map<std::pair<NodeId, NodeId>, Request> last;  // by replica and client
+  Map<std::pair<NodeId, NodeId>, Request> last;  // by replica and client
 
   void observe(const Event& event) {
     const auto* const request = check::delivered<Request>(event);

@@ -3,6 +3,7 @@
 #include "problems/cap/properties/checkers.hpp"
 
 #include "common/core/hash.hpp"
+#include "common/core/ordered.hpp"
 #include "common/history/linearizability/linearizability.hpp"
 #include "common/history/linearizability/unexplained_answer.hpp"
 
@@ -11,9 +12,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -126,8 +125,8 @@ struct ClientsSeeOneCopy {
     std::size_t place = 0;
   };
   const Promise& promise;
-  std::map<std::string, std::vector<Access>> histories;
-  std::map<NodeId, Open> open;
+  Map<std::string, std::vector<Access>> histories;
+  Map<NodeId, Open> open;
   history::Moment now = 0;
 
   Reason observe(const Event& event) {
@@ -164,9 +163,9 @@ struct ClientsSeeOneCopy {
 // No value is written twice.
 struct WhatWasRefusedIsNeverSeen {
   static constexpr std::array heeds{EventKind::emit};
-  std::map<NodeId, Requested> asked;
-  std::map<std::pair<std::string, Number>, NodeId> refused;  // and to whom
-  std::set<std::pair<std::string, Number>> seen;
+  Map<NodeId, Requested> asked;
+  Map<std::pair<std::string, Number>, NodeId> refused;  // and to whom
+  Set<std::pair<std::string, Number>> seen;
 
   Reason observe(const Event& event) {
     if (const auto* const requested = output_of<Requested>(event)) asked[event.node] = *requested;
@@ -204,13 +203,13 @@ struct WhatWasRefusedIsNeverSeen {
 struct Disks {
   struct Disk {
     std::vector<StoreProtocol::Record> pending;
-    std::map<std::string, Stamp> copies;
-    std::set<std::tuple<Action, std::string, Number>> changes;  // of an available store
-    std::map<NodeId, std::uint64_t> updates;                    // so many of each origin
+    Map<std::string, Stamp> copies;
+    Set<std::tuple<Action, std::string, Number>> changes;  // of an available store
+    Map<NodeId, std::uint64_t> updates;                    // so many of each origin
   };
-  std::map<NodeId, Disk> all;
+  Map<NodeId, Disk> all;
   // Of all values: none is written twice. One that is overtaken everywhere is on no disk.
-  std::map<std::pair<std::string, Number>, Stamp> stamps;
+  Map<std::pair<std::string, Number>, Stamp> stamps;
 
   void observe(const Event& event) {
     if (!is_under_test(event.node)) return;
@@ -252,8 +251,8 @@ struct DisksComeFirst {
   const Promise& promise;
   const Disks& disks;
   const Requests& requests;
-  std::map<RequestName, std::string> queried;  // which key
-  std::map<RequestName, std::pair<std::string, Stamp>> to_store;
+  Map<RequestName, std::string> queried;  // which key
+  Map<RequestName, std::pair<std::string, Stamp>> to_store;
 
   Reason observe(const Event& event) {
     if (const auto* const query = message_of<Query>(event)) {
@@ -346,7 +345,7 @@ struct MajoritiesHaveIt {
 struct OnlyWhatWasSentIsUnknown {
   static constexpr std::array heeds{EventKind::send};
   const Requests& requests;
-  std::set<std::pair<NodeId, Call>> sent_out;
+  Set<std::pair<NodeId, Call>> sent_out;
 
   Reason observe(const Event& event) {
     if (const auto* const store = check::sent<Store>(event)) {

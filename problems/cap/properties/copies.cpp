@@ -1,5 +1,6 @@
 // CP-S9 and CP-S10: what the replicas of a consistent store do with copies, as their messages show
 // it. Neither looks at a disk, so both fit a program that has none yet.
+#include "common/core/ordered.hpp"
 #include "problems/cap/properties/checkers.hpp"
 
 #include <fmt/format.h>
@@ -7,9 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -29,9 +28,9 @@ struct MajoritiesHaveHeardOfIt {
   static constexpr std::array heeds{EventKind::send, EventKind::deliver, EventKind::write};
   const Promise& promise;
   const Requests& requests;
-  std::map<std::string, std::map<NodeId, Stamp>> newest;   // of each key, that has reached a node
-  std::map<std::pair<std::string, Number>, Stamp> stamps;  // no value is written twice
-  std::map<std::pair<NodeId, Call>, std::string> queried;  // which key
+  Map<std::string, Map<NodeId, Stamp>> newest;        // of each key, that has reached a node
+  Map<std::pair<std::string, Number>, Stamp> stamps;  // no value is written twice
+  Map<std::pair<NodeId, Call>, std::string> queried;  // which key
 
   Reason observe(const Event& event) {
     if (!promise.is(Mode::consistent)) return std::nullopt;
@@ -82,11 +81,11 @@ struct StampsDecide {
   using Question = std::tuple<NodeId, NodeId, Call>;  // who is asked, and for which request
   using KeyStamp = std::pair<std::string, Stamp>;
   const Requests& requests;
-  std::map<Question, KeyStamp> to_store;
-  std::map<Question, KeyStamp> least;  // what it had confirmed when the query came first
-  std::map<std::pair<NodeId, std::string>, Stamp> confirmed;
-  std::map<std::pair<NodeId, Call>, Stamp> given;  // to each write
-  std::set<std::pair<NodeId, Call>> answered;
+  Map<Question, KeyStamp> to_store;
+  Map<Question, KeyStamp> least;  // what it had confirmed when the query came first
+  Map<std::pair<NodeId, std::string>, Stamp> confirmed;
+  Map<std::pair<NodeId, Call>, Stamp> given;  // to each write
+  Set<std::pair<NodeId, Call>> answered;
 
   Reason observe(const Event& event) {
     if (const auto* const store = check::delivered<Store>(event)) {

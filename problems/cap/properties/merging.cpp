@@ -1,4 +1,5 @@
 // CP-S3 to CP-S5 and CP-S11: what becomes, in an available store, of what was done apart.
+#include "common/core/ordered.hpp"
 #include "problems/cap/properties/checkers.hpp"
 
 #include <fmt/format.h>
@@ -7,9 +8,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -33,12 +32,12 @@ struct Changes {
   };
 
   std::vector<Change> all;
-  std::map<NodeId, std::size_t> last;  // of each client, if it is a change
-  std::map<NodeId, Requested> asked;   // of each client
-  std::map<NodeId, Time> asked_at;
-  std::map<std::pair<NodeId, std::uint64_t>, Time> spread;  // when anybody heard of an update first
+  Map<NodeId, std::size_t> last;  // of each client, if it is a change
+  Map<NodeId, Requested> asked;   // of each client
+  Map<NodeId, Time> asked_at;
+  Map<std::pair<NodeId, std::uint64_t>, Time> spread;  // when anybody heard of an update first
   // Who has heard that which origin has written what; of several such updates the latest `spread`.
-  std::map<std::pair<NodeId, NodeId>, std::map<std::pair<std::string, Number>, Time>> heard;
+  Map<std::pair<NodeId, NodeId>, Map<std::pair<std::string, Number>, Time>> heard;
 
   void observe(const Event& event) {
     if (const auto* const updates = check::delivered<Updates>(event)) {
@@ -152,9 +151,9 @@ struct ClientsNeverGoBack {
   using Place = std::pair<NodeId, std::string>;  // a client, and a key
   const Promise& promise;
   const Changes& changes;
-  std::map<Place, std::set<Number>> knows;  // written by it, or read
-  std::map<Place, std::set<Number>> gone;   // it knew them, and knows that they are void
-  std::map<Place, Number> counted;          // so much at least
+  Map<Place, Set<Number>> knows;  // written by it, or read
+  Map<Place, Set<Number>> gone;   // it knew them, and knows that they are void
+  Map<Place, Number> counted;     // so much at least
 
   Reason observe(const Event& event) {
     if (!promise.is(Mode::available)) return std::nullopt;
@@ -167,9 +166,9 @@ struct ClientsNeverGoBack {
 
   void learn(NodeId client, const Requested& done) {
     const Place place{client, done.key};
-    std::set<Number>& known = knows[place];
+    Set<Number>& known = knows[place];
     if (done.action == Action::increment) counted[place] += done.value;
-    if (done.action == Action::put) gone[place].merge(std::exchange(known, {}));
+    if (done.action == Action::put) gone[place].insert_all(std::exchange(known, {}));
     if (done.action == Action::remove && known.erase(done.value) > 0) {
       gone[place].insert(done.value);
     }
@@ -209,7 +208,7 @@ struct NobodyIsAnsweredTooSoon {
   static constexpr std::array heeds{EventKind::send, EventKind::deliver};
   const Promise& promise;
   const Requests& requests;
-  std::map<std::pair<NodeId, NodeId>, std::uint64_t> highest;  // number, by replica and origin
+  Map<std::pair<NodeId, NodeId>, std::uint64_t> highest;  // number, by replica and origin
 
   Reason observe(const Event& event) {
     if (const auto* const told = check::delivered<Updates>(event)) {
@@ -261,7 +260,7 @@ struct LateReads {
 struct ReplicasBecomeEqual {
   static constexpr std::array heeds{EventKind::emit};
   const LateReads& reads;
-  std::map<std::string, std::pair<std::vector<Number>, NodeId>> first;  // read where
+  Map<std::string, std::pair<std::vector<Number>, NodeId>> first;  // read where
   Time since{};
 
   Reason observe(const Event& event) {
@@ -283,11 +282,11 @@ struct ReplicasBecomeEqual {
 // Changes that one at another replica has surely made void: that replica had shown them to a
 // reader, or had had the time to hear of everything.
 struct VoidElsewhere {
-  using Places = std::set<std::size_t>;  // in Changes::all
+  using Places = Set<std::size_t>;  // in Changes::all
   const Changes& changes;
   const LateReads& reads;
-  std::map<NodeId, Places> known;       // by each replica, in this life
-  std::map<NodeId, Places> known_then;  // by that of each client, when it asked for its change
+  Map<NodeId, Places> known;       // by each replica, in this life
+  Map<NodeId, Places> known_then;  // by that of each client, when it asked for its change
   Places all;
 
   void observe(const Event& event) {

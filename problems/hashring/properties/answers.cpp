@@ -1,4 +1,5 @@
 // HR-S13 to HR-S17: what a node answers to those who place requests and write, and that it answers.
+#include "common/core/ordered.hpp"
 #include "common/trace/value_text.hpp"
 #include "problems/hashring/properties/checkers.hpp"
 #include "problems/hashring/properties/oracle.hpp"
@@ -6,9 +7,7 @@
 #include <fmt/format.h>
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -126,14 +125,14 @@ struct VersionIsTheHighest {
 // --- HR-S16 ---
 
 struct AcceptedIsOnDisk {
-  using Values = std::map<std::string, std::int64_t>;
+  using Values = Map<std::string, std::int64_t>;
   struct Disk {
     Values written;
     Values synced;
     std::optional<Stored> news;  // written since the latest input
   };
   const Asked& asked;
-  std::map<NodeId, Disk> disks;
+  Map<NodeId, Disk> disks;
 
   Reason observe(const Event& event) {
     Disk& disk = disks[event.node];
@@ -175,8 +174,8 @@ struct EachQuestionIsAnswered {
     NodeId asker{};
     bool is_answered = false;
   };
-  std::map<NodeId, Open> open;
-  std::set<std::string_view> answered;  // types: a handler that is still to be written owes nothing
+  Map<NodeId, Open> open;
+  Set<std::string_view> answered;  // types: a handler that is still to be written owes nothing
 
   Reason observe(const Event& event) {
     if (is_crash(event)) open.erase(event.node);

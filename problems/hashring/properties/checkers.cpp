@@ -1,5 +1,7 @@
 #include "problems/hashring/properties/checkers.hpp"
 
+#include "common/core/ordered.hpp"
+
 #include <algorithm>
 #include <cstdint>
 #include <iterator>
@@ -39,7 +41,8 @@ namespace {
 void join(RingSeen& ring, const std::string& name, std::uint32_t weight) {
   ring.doubts.erase(name);
   if (ring.joining.erase(name) > 0) ring.given_up.insert(name);
-  if (ring.members.emplace(name, weight).second) ring.changes.push_back({Change::Kind::join, name});
+  if (ring.members.try_emplace(name, weight).second)
+    ring.changes.push_back({Change::Kind::join, name});
 }
 
 void leave(RingSeen& ring, const std::string& name) {
@@ -50,7 +53,7 @@ void leave(RingSeen& ring, const std::string& name) {
 
 void doubt(RingSeen& ring, const std::string& name, Doubt one) {
   ring.members.erase(name);
-  const auto [known, is_new] = ring.doubts.emplace(name, one);
+  const auto [known, is_new] = ring.doubts.try_emplace(name, one);
   if (!is_new && known->second.weight != one.weight) known->second.weight = 0;
   ring.changes.push_back({Change::Kind::doubtful, name});
 }
@@ -120,7 +123,8 @@ void RingsSeen::crash(NodeId node) {
 void RingsSeen::confirm(RingSeen& ring, const Event& event, const MembershipReply& reply) {
   const std::uint32_t virtual_nodes = setups[event.node].virtual_nodes;
   if (const auto* const part = asked.question<JoinPart>(event, reply)) {
-    const auto [arriving, is_first] = ring.joining.emplace(part->name, Arriving{part->weight, {}});
+    const auto [arriving, is_first] =
+        ring.joining.try_emplace(part->name, Arriving{part->weight, {}});
     if (ring.members.contains(part->name)) {
       ring.joining.erase(arriving);  // it is a member already: the part is late
       ring.given_up.insert(part->name);
@@ -204,7 +208,7 @@ void RingsSeen::take(RingSeen& ring, const CompleteJoin& complete, bool is_repea
 // A node that shows its points shows who is a member.
 void RingsSeen::hear_points(RingSeen& ring, NodeId node, const PointsReply& reply) {
   if (ring.doubts.empty()) return;
-  std::map<std::string_view, std::size_t> counts;
+  Map<std::string_view, std::size_t> counts;
   for (const PlacedPoint& point : reply.points) ++counts[point.node];
   const auto doubts = ring.doubts;
   for (const auto& [name, one] : doubts) {

@@ -5,15 +5,14 @@
 // the change is confirmed, or the node shows its points, no lookup of that node is judged.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/properties/checker_support.hpp"
 #include "problems/hashring/harness/parts.hpp"
 #include "problems/hashring/properties/seen.hpp"
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -24,7 +23,7 @@ namespace dsys::hashring {
 using check::is_crash;
 using check::Reason;
 using check::value_at;
-using Members = std::map<std::string, std::uint32_t>;  // name -> weight
+using Members = Map<std::string, std::uint32_t>;  // name -> weight
 
 std::vector<Property> placement_properties();  // HR-S1 to HR-S8
 std::vector<Property> service_properties();    // HR-S9, HR-S10
@@ -49,7 +48,7 @@ const Answer* answer_of(const Event& event) {
 
 // The latest question that reached a node from somebody.
 struct Asked {
-  std::map<std::pair<NodeId, NodeId>, RingProtocol::Message> latest;
+  Map<std::pair<NodeId, NodeId>, RingProtocol::Message> latest;
 
   void observe(const Event& event) {
     const bool is_question = event.kind == EventKind::deliver && is_under_test(event.node);
@@ -85,7 +84,7 @@ struct Change {
 // Of a join in parts: which of its points have arrived since the last crash.
 struct Arriving {
   std::uint32_t weight = 1;
-  std::set<std::uint32_t> points;
+  Set<std::uint32_t> points;
   bool is_muddled = false;  // the parts differ about the weight
 };
 
@@ -115,12 +114,12 @@ struct RingSeen {
   Members members;
   std::vector<Change> changes;
   VersionSeen version;
-  std::map<std::string, Arriving> joining;  // parts of them have arrived
-  std::set<std::string> given_up;           // their join is over: its parts may be kept or not
-  std::map<std::string, Doubt> doubts;
-  std::set<std::pair<NodeId, RequestNumber>> confirmed;  // who asked, by which number
-  std::optional<NodeId> under_way;                       // a change of whom; not confirmed yet
-  unsigned process = 0;                                  // grows with each crash
+  Map<std::string, Arriving> joining;  // parts of them have arrived
+  Set<std::string> given_up;           // their join is over: its parts may be kept or not
+  Map<std::string, Doubt> doubts;
+  Set<std::pair<NodeId, RequestNumber>> confirmed;  // who asked, by which number
+  std::optional<NodeId> under_way;                  // a change of whom; not confirmed yet
+  unsigned process = 0;                             // grows with each crash
 
   bool is_settled() const { return !under_way && doubts.empty(); }
   bool is_whole() const { return is_settled() && joining.empty(); }
@@ -129,8 +128,8 @@ struct RingSeen {
 
 struct RingsSeen {
   const Asked& asked;
-  std::map<NodeId, RingSeen> rings;
-  std::map<NodeId, Setup> setups;
+  Map<NodeId, RingSeen> rings;
+  Map<NodeId, Setup> setups;
 
   void observe(const Event& event);
   const RingSeen& of(NodeId node) const { return value_at(rings, node); }
@@ -164,11 +163,11 @@ struct LoadsSeen {
 
  private:
   struct Loads {
-    std::map<std::string, std::uint64_t> loads;
+    Map<std::string, std::uint64_t> loads;
     std::uint64_t assigned = 0;
     bool are_lost = false;
   };
-  std::map<NodeId, Loads> nodes_;
+  Map<NodeId, Loads> nodes_;
 };
 
 // --- Owners, as a node told them ---
@@ -203,7 +202,7 @@ std::size_t count_moved(const OwnersTold& before, const OwnersTold& now);
 struct Placements {
   const RingsSeen& seen;
   Names names;
-  std::map<NodeId, std::vector<OwnersTold>> history;
+  Map<NodeId, std::vector<OwnersTold>> history;
 
   const OwnersTold* latest = nullptr;  // what the latest event told; null for any other event
 

@@ -1,15 +1,14 @@
 // HR-S11 and HR-S12: the circle that a node tells of itself, its points and where it puts texts.
 // They compare all processes that were given the same seed and pins; so nobody needs to know the
 // hash.
+#include "common/core/ordered.hpp"
 #include "problems/hashring/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <iterator>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -52,10 +51,10 @@ std::optional<std::uint64_t> pin_of(const Setup& setup, std::string_view text) {
 
 struct PointsAreTheMembers {
   using Positions = std::vector<std::uint64_t>;
-  using Lists = std::map<std::size_t, Positions>;  // of one name: so many points, sorted
+  using Lists = Map<std::size_t, Positions>;  // of one name: so many points, sorted
   struct Known {
-    std::map<std::string, Lists, std::less<>> points;
-    std::map<std::string, std::uint64_t> listed;  // where it has put texts that were asked for
+    Map<std::string, Lists> points;
+    Map<std::string, std::uint64_t> listed;  // where it has put texts that were asked for
   };
   const RingsSeen& seen;
   ByHash<Known> hashes;
@@ -67,7 +66,7 @@ struct PointsAreTheMembers {
     if (reply == nullptr || ring.under_way) return std::nullopt;
     const Setup& setup = seen.setup_of(event.node);
     if (auto reason = judge_order(event.node, *reply)) return reason;
-    std::map<std::string, Positions> told;
+    Map<std::string, Positions> told;
     for (const PlacedPoint& point : reply->points) told[point.node].push_back(point.position);
     for (const auto& [name, points] : told) {
       if (ring.members.contains(name) || ring.doubts.contains(name)) continue;
@@ -118,7 +117,7 @@ struct PointsAreTheMembers {
           "{} shows other points of {} than were shown before, with the same seed and pins", node,
           name);
     }
-    lists.emplace(due, points);
+    lists.try_emplace(due, points);
     return judge_seed(node, setup, name, points);
   }
 
@@ -175,7 +174,7 @@ struct PositionsAreDetermined {
   static constexpr std::size_t small_list_max = 1'000;  // of longer ones only the whole is compared
 
   struct Known {
-    std::map<std::string, std::uint64_t, std::less<>> positions;
+    Map<std::string, std::uint64_t> positions;
     std::vector<std::pair<Keys, std::vector<std::uint64_t>>> long_lists;
   };
   const RingsSeen& seen;
@@ -206,7 +205,7 @@ struct PositionsAreDetermined {
       if (*pin == position) return std::nullopt;
       return fmt::format("{} is pinned at {}, and {} puts it at {}", key, *pin, node, position);
     }
-    const auto [known, is_new] = hashes.of(setup).positions.emplace(std::string(key), position);
+    const auto [known, is_new] = hashes.of(setup).positions.try_emplace(std::string(key), position);
     if (known->second != position) {
       return fmt::format("{} puts {} at {}; with the same seed it was at {}", node, key, position,
                          known->second);

@@ -1,5 +1,7 @@
 #include "problems/hashring/properties/oracle.hpp"
 
+#include "common/core/ordered.hpp"
+
 #include <algorithm>
 #include <cstdint>
 #include <tuple>
@@ -68,7 +70,7 @@ std::vector<std::string_view> Circle::walk(std::uint64_t position, std::size_t m
 void Oracle::observe(const Event& event) {
   if (is_crash(event)) told_.erase(event.node);
   if (const auto* const given = output_of<Given>(event)) {
-    for (const Pin& pin : given->setup.pins) pins_[given->node].emplace(pin.text, pin.position);
+    for (const Pin& pin : given->setup.pins) pins_[given->node].try_emplace(pin.text, pin.position);
   }
   if (event.message == nullptr) return;
   const auto [asked, told] = seen.asked.answered<Positions, PositionsReply>(event);
@@ -78,7 +80,7 @@ void Oracle::observe(const Event& event) {
     std::size_t place = 0;
     if (told->positions.size() <= small_list_max) {
       for_each_key(asked->keys, [&, &positions = told->positions](std::string_view key) {
-        all.positions.emplace(key, positions[place++]);
+        all.positions.try_emplace(std::string(key), positions[place++]);
       });
     }
   }
@@ -92,7 +94,7 @@ void Oracle::learn(NodeId node, const PointsReply& reply) {
   told.circle.points = reply.points;
   put_in_order(told.circle.points);
   told.changes = ring.changes.size();
-  std::map<std::string_view, Points> by_name;
+  Map<std::string_view, Points> by_name;
   for (const PlacedPoint& point : told.circle.points) by_name[point.node].push_back(point.position);
   for (auto& [name, points] : by_name) {
     const std::size_t count = points.size();

@@ -2,11 +2,10 @@
 // its hash function, its lookups must agree with them. Included by the properties only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "problems/hashring/properties/checkers.hpp"
 
 #include <cstdint>
-#include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -54,9 +53,9 @@ struct Oracle {
  private:
   using Points = std::vector<std::uint64_t>;
   struct Told {
-    std::map<std::pair<std::string, std::size_t>, Points> points;  // of a name, so many
+    Map<std::pair<std::string, std::size_t>, Points> points;  // of a name, so many
     std::vector<std::pair<Keys, std::vector<std::uint64_t>>> lists;
-    std::map<std::string, std::uint64_t, std::less<>> positions;  // of the keys of small lists
+    Map<std::string, std::uint64_t> positions;  // of the keys of small lists
     Circle circle;
     std::optional<std::size_t> changes;  // how many the node had had when the circle was made
   };
@@ -65,8 +64,8 @@ struct Oracle {
   std::optional<Circle> made_of_parts(NodeId node) const;
   std::optional<Points> points_of(NodeId node, const std::string& name, std::size_t count) const;
 
-  mutable std::map<NodeId, Told> told_;  // a circle is made when it is first asked for
-  std::map<NodeId, std::map<std::string, std::uint64_t, std::less<>>> pins_;
+  mutable Map<NodeId, Told> told_;  // a circle is made when it is first asked for
+  Map<NodeId, Map<std::string, std::uint64_t>> pins_;
 };
 
 }  // namespace dsys::hashring

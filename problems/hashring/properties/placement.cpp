@@ -3,6 +3,7 @@
 //
 // service.cpp has HR-S9 and HR-S10, circle.cpp HR-S11 and HR-S12, answers.cpp HR-S13 to HR-S17,
 // quality.cpp HR-Q1 to HR-Q3 and the sometimes-properties.
+#include "common/core/ordered.hpp"
 #include "problems/hashring/harness/parts.hpp"
 
 #include "problems/hashring/properties/checkers.hpp"
@@ -13,9 +14,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -195,7 +194,7 @@ struct CollisionsKeepBoth {
     std::vector<PlacedPoint> points;
     std::size_t changes = 0;  // how many the node had had
   };
-  std::map<NodeId, Shown> shown;
+  Map<NodeId, Shown> shown;
 
   Reason observe(const Event& event) {
     if (is_crash(event)) shown.erase(event.node);
@@ -272,8 +271,8 @@ struct ReplicasAreDistinct {
     std::vector<std::vector<std::string>> nodes;
   };
   const Oracle& oracle;
-  std::map<NodeId, Told> before;
-  std::map<NodeId, std::pair<Keys, OwnersReply>> owners;  // on the present ring
+  Map<NodeId, Told> before;
+  Map<NodeId, std::pair<Keys, OwnersReply>> owners;  // on the present ring
 
   Reason observe(const Event& event) {
     const RingSeen& ring = oracle.seen.of(event.node);
@@ -297,7 +296,7 @@ struct ReplicasAreDistinct {
       return fmt::format("{} lists for {} keys", reply.nodes.size(), size_of(question.keys));
     }
     for (std::size_t i = 0; i < reply.nodes.size(); ++i) {
-      const std::set<std::string> distinct(reply.nodes[i].begin(), reply.nodes[i].end());
+      const Set<std::string> distinct(reply.nodes[i].begin(), reply.nodes[i].end());
       if (distinct.size() == wanted && reply.nodes[i].size() == wanted) continue;
       return fmt::format("the copies of {} are on [{}]: {} different nodes where {} are wanted",
                          key_at(question.keys, i), fmt::join(reply.nodes[i], " "), distinct.size(),

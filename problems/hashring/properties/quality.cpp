@@ -2,6 +2,7 @@
 //
 // The bounds are wide on purpose: of correct rings with another good hash they refuse fewer than
 // one in five thousand, while a weak hash exceeds them by far.
+#include "common/core/ordered.hpp"
 #include "problems/hashring/properties/checkers.hpp"
 #include "problems/hashring/properties/oracle.hpp"
 
@@ -10,9 +11,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -73,12 +72,12 @@ struct SharesAreEven {
 
   // Only the texts of the list: they are too few to meet by chance.
   Reason judge_texts(NodeId node, const Keys& keys, const PositionsReply& reply) const {
-    std::set<std::string_view> pinned;
+    Set<std::string_view> pinned;
     for (const Pin& pin : placements.seen.setup_of(node).pins) pinned.insert(pin.text);
-    std::map<std::uint64_t, std::string_view> texts;
+    Map<std::uint64_t, std::string_view> texts;
     for (std::size_t i = 0; i < keys.list.size() && i < reply.positions.size(); ++i) {
       const std::string_view text = keys.list[i];
-      const std::string_view first = texts.emplace(reply.positions[i], text).first->second;
+      const std::string_view first = texts.try_emplace(reply.positions[i], text).first->second;
       if (first == text || (pinned.contains(first) && pinned.contains(text))) continue;
       return fmt::format(R"({} puts "{}" and "{}" on one position: it does not tell them apart)",
                          node, first, text);
@@ -232,7 +231,7 @@ struct PointsCollide {
 // One key on two nodes: the first of them was full.
 struct FullNodesArePassed {
   const Asked& asked;
-  std::map<std::string, std::set<std::string>> places;
+  Map<std::string, Set<std::string>> places;
 
   Reason observe(const Event& event) {
     const auto [question, reply] = asked.answered<Assign, AssignReply>(event);
@@ -240,7 +239,7 @@ struct FullNodesArePassed {
     for (std::size_t i = 0; i < reply->nodes.size(); ++i) {
       if (!reply->nodes[i]) continue;
       const std::string key = key_at(question->keys, i);
-      std::set<std::string>& nodes = places[key];
+      Set<std::string>& nodes = places[key];
       nodes.insert(*reply->nodes[i]);
       if (nodes.size() > 1) return fmt::format("{} is on {} nodes", key, nodes.size());
     }

@@ -1,11 +1,11 @@
 // HR-S9 and HR-S10: what nodes do beside placing keys, carrying load and taking writes.
+#include "common/core/ordered.hpp"
 #include "problems/hashring/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -61,8 +61,8 @@ struct LoadIsBounded {
 struct OneViewPerVersion {
   using Place = std::pair<RingVersion, std::string>;  // a key in one version of the ring
   const RingsSeen& seen;
-  std::map<Place, std::string> owners;  // as nodes told them
-  std::map<Place, NodeId> accepted_by;
+  Map<Place, std::string> owners;  // as nodes told them
+  Map<Place, NodeId> accepted_by;
 
   Reason observe(const Event& event) {
     learn(event);
@@ -74,7 +74,7 @@ struct OneViewPerVersion {
                          event.node, put->key, put->version, own);
     }
     const Place place{put->version, put->key};
-    const auto [first, is_first] = accepted_by.emplace(place, event.node);
+    const auto [first, is_first] = accepted_by.try_emplace(place, event.node);
     if (!is_first && first->second != event.node) {
       return fmt::format("in ring version {} both {} and {} took writes of {}", put->version,
                          first->second, event.node, put->key);
@@ -91,7 +91,7 @@ struct OneViewPerVersion {
     const std::size_t listed = std::min(question->keys.list.size(), reply->owners.size());
     for (std::size_t i = 0; i < listed; ++i) {
       const Place place{reply->version, question->keys.list[i]};
-      if (reply->owners[i]) owners.emplace(place, *reply->owners[i]);
+      if (reply->owners[i]) owners.try_emplace(place, *reply->owners[i]);
     }
   }
 };

@@ -1,4 +1,5 @@
 // LB-S5, LB-S7, LB-S9, LB-S10 and LB-L3: the list, retries, and what a client is told.
+#include "common/core/ordered.hpp"
 #include "problems/loadbalancer/properties/checkers.hpp"
 
 #include "problems/loadbalancer/rules.hpp"
@@ -8,9 +9,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,7 +21,7 @@ namespace {
 
 struct TheListCounts {
   const Balancers& balancers;
-  std::map<NodeId, ListVersion> highest;  // that a balancer was sent
+  Map<NodeId, ListVersion> highest;  // that a balancer was sent
 
   Reason observe_before(const Event& event) {
     Reason reason = judge(event);
@@ -74,14 +73,14 @@ struct Asked {
 
 // The requests that a balancer has had, and what it has spent on retries.
 struct Desk {
-  std::map<RequestNumber, Asked> requests;
+  Map<RequestNumber, Asked> requests;
   std::uint64_t different = 0;  // that have arrived
   Spending spending;            // its requests are all that have arrived, however often
 };
 
 struct Desks {
   const Balancers& balancers;
-  std::map<NodeId, Desk> all;
+  Map<NodeId, Desk> all;
 
   void observe(const Event& event) {
     if (check::is_crash(event)) all.erase(event.node);
@@ -261,10 +260,10 @@ struct AnswersAreTrue {
 struct RequestsAreAnswered {
   const check::Calm& calm;
   const Balancers& balancers;
-  std::map<std::pair<NodeId, RequestNumber>, Time> open;  // and its latest call
-  std::set<std::pair<NodeId, RequestNumber>> answered;
-  std::map<NodeId, std::pair<ListVersion, Time>> lists;  // the first that has had no answer
-  Time nothing_before{};                                 // nothing can be overdue until then
+  Map<std::pair<NodeId, RequestNumber>, Time> open;  // and its latest call
+  Set<std::pair<NodeId, RequestNumber>> answered;
+  Map<NodeId, std::pair<ListVersion, Time>> lists;  // the first that has had no answer
+  Time nothing_before{};                            // nothing can be overdue until then
   Time latest{};
 
   Reason observe(const Event& event) {
@@ -276,8 +275,8 @@ struct RequestsAreAnswered {
         lists.try_emplace(event.node, list->version, latest);
     }
     if (check::is_crash(event)) {
-      std::erase_if(open, [&](const auto& one) { return one.first.first == event.node; });
-      std::erase_if(answered, [&](const auto& one) { return one.first == event.node; });
+      erase_if(open, [&](const auto& one) { return one.first.first == event.node; });
+      erase_if(answered, [&](const auto& one) { return one.first == event.node; });
     }
     if (const auto* const request = delivered<Request>(event)) {
       const std::pair key{event.node, request->request};
@@ -288,7 +287,7 @@ struct RequestsAreAnswered {
       if (called != open.end()) called->second = event.time;
     } else if (const auto* const response = sent<Response>(event)) {
       open.erase({event.node, response->request});
-      answered.emplace(event.node, response->request);
+      answered.insert({event.node, response->request});
     }
     return reason;
   }

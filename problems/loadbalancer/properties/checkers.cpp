@@ -1,8 +1,10 @@
 #include "problems/loadbalancer/properties/checkers.hpp"
 
+#include "common/core/ordered.hpp"
+
 namespace dsys::loadbalancer {
 
-void note_needless(std::map<CallId, OpenCall>& calls, const Response& response,
+void note_needless(Map<CallId, OpenCall>& calls, const Response& response,
                    const BalancerConfig& config, Time now) {
   if (response.status != Status::ok) return;
   auto one = calls.lower_bound({response.request, 0});

@@ -1,6 +1,7 @@
 // What several properties of load balancing share. Included by their files only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/properties/checker_support.hpp"
 #include "problems/loadbalancer/harness/parts.hpp"
 
@@ -10,10 +11,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
-#include <map>
 #include <numeric>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -46,7 +45,7 @@ struct OpenCall {
 };
 
 // A client has this answer: marks which of these calls it makes needless.
-void note_needless(std::map<CallId, OpenCall>& calls, const Response& response,
+void note_needless(Map<CallId, OpenCall>& calls, const Response& response,
                    const BalancerConfig& config, Time now);
 
 // The first call for a request: a pick. Those behind it are retries.
@@ -64,21 +63,21 @@ inline bool is_undisturbed(const check::Calm& calm) {
 struct Seen {
   BalancerConfig config;
   ListVersion version = 0;
-  std::vector<Backend> list;                            // that it goes by
-  std::map<NodeId, std::uint32_t> weights;              // of these
-  std::map<ListVersion, std::vector<Backend>> offered;  // that it was sent, and has not confirmed
-  std::map<NodeId, State> out;                          // what it has taken out
-  std::map<NodeId, Time> joined;                        // when each began to have a weight
-  std::map<NodeId, bool> left;     // who has ever left the list, and whether it was out then
-  std::map<NodeId, Time> doubted;  // of those who is back, until it shows whether it is still out
-  Time marked_at{};                // when it has taken out or back the latest
+  std::vector<Backend> list;                       // that it goes by
+  Map<NodeId, std::uint32_t> weights;              // of these
+  Map<ListVersion, std::vector<Backend>> offered;  // that it was sent, and has not confirmed
+  Map<NodeId, State> out;                          // what it has taken out
+  Map<NodeId, Time> joined;                        // when each began to have a weight
+  Map<NodeId, bool> left;     // who has ever left the list, and whether it was out then
+  Map<NodeId, Time> doubted;  // of those who is back, until it shows whether it is still out
+  Time marked_at{};           // when it has taken out or back the latest
 
   // What follows from that.
-  std::map<NodeId, std::uint32_t> usable;  // who surely may be picked, with its weight
-  bool is_clear = true;                    // nobody else may
-  bool is_panic = false;                   // too few are available, however they are counted
-  bool may_panic = false;                  // by some way to count
-  std::uint64_t changes = 0;               // grows when the list or a mark changes
+  Map<NodeId, std::uint32_t> usable;  // who surely may be picked, with its weight
+  bool is_clear = true;               // nobody else may
+  bool is_panic = false;              // too few are available, however they are counted
+  bool may_panic = false;             // by some way to count
+  std::uint64_t changes = 0;          // grows when the list or a mark changes
 
   void take(const std::vector<Backend>& next, Time now);
   void note_mark(const Marked& marked, Time now);
@@ -96,14 +95,14 @@ struct Seen {
 };
 
 // The sum of weights.
-inline std::uint64_t total_of(const std::map<NodeId, std::uint32_t>& weights) {
+inline std::uint64_t total_of(const Map<NodeId, std::uint32_t>& weights) {
   return std::accumulate(weights.begin(), weights.end(), std::uint64_t{0},
                          [](std::uint64_t sum, const auto& one) { return sum + one.second; });
 }
 
 // All balancers, as far as they are known.
 struct Balancers {
-  std::map<NodeId, Seen> all;
+  Map<NodeId, Seen> all;
 
   const Seen* find(NodeId balancer) const {
     const auto found = all.find(balancer);

@@ -1,4 +1,5 @@
 // LB-S3, LB-L2, LB-Q3 and LB-Q4: who is out, and for how long.
+#include "common/core/ordered.hpp"
 #include "problems/loadbalancer/properties/pulses.hpp"
 
 #include <fmt/format.h>
@@ -7,7 +8,6 @@
 #include <array>
 #include <cmath>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,8 +22,8 @@ namespace {
 struct WhoIsOutGetsNothing {
   const check::Calm& calm;
   const Balancers& balancers;
-  std::map<NodeId, Time> dead;
-  std::map<Pair, Time> trials;  // the latest call to a dead backend that was allowed
+  Map<NodeId, Time> dead;
+  Map<Pair, Time> trials;  // the latest call to a dead backend that was allowed
 
   Reason observe(const Event& event) {
     Reason reason = judge(event);
@@ -95,10 +95,10 @@ struct WhoIsWellAgainComesBack {
     return longest;
   }
 
-  std::map<NodeId, Return> returns_of(NodeId balancer, const Seen& seen) const {
+  Map<NodeId, Return> returns_of(NodeId balancer, const Seen& seen) const {
     const BalancerConfig& config = seen.config;
     const Duration probing = (config.up_after + 2) * config.probe_interval;
-    std::map<NodeId, Return> returns;
+    Map<NodeId, Return> returns;
     for (const auto& [backend, state] : seen.out) {
       const Pulse& pulse = pulses.of(balancer, backend);
       const Time marked = std::max(pulse.marks.latest, calm.since());
@@ -114,7 +114,7 @@ struct WhoIsWellAgainComesBack {
       returns[backend] = {std::max({since, pulse.probes.missed_at, calm.since()}),
                           probing + config.ejection_time * pulse.marks.ejections};
     }
-    std::erase_if(returns, [&](const auto& one) { return !calm.up().contains(one.first); });
+    erase_if(returns, [&](const auto& one) { return !calm.up().contains(one.first); });
     return returns;
   }
 };
@@ -148,7 +148,7 @@ struct FailingFastDoesNotPay {
   };
   const check::Calm& calm;
   const Balancers& balancers;
-  std::map<Pair, Run> runs;
+  Map<Pair, Run> runs;
 
   Reason observe(const Event& event) {
     const Seen* const seen = balancers.find(event.node);

@@ -1,4 +1,5 @@
 // LB-S6, LB-Q1, LB-Q2 and LB-Q5: what policies that look at loads come to, and many balancers.
+#include "common/core/ordered.hpp"
 #include "problems/loadbalancer/properties/checkers.hpp"
 
 #include <fmt/format.h>
@@ -7,7 +8,6 @@
 #include <array>
 #include <cmath>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -20,7 +20,7 @@ namespace {
 // The calls of each balancer to each backend that have not ended, as far as that can be seen.
 struct OpenCalls {
   const Balancers& balancers;
-  std::map<NodeId, std::map<NodeId, std::map<CallId, OpenCall>>> all;
+  Map<NodeId, Map<NodeId, Map<CallId, OpenCall>>> all;
 
   void observe(const Event& event) {
     if (check::is_crash(event)) all.erase(event.node);
@@ -50,8 +50,8 @@ struct TheBusiestIsSpared {
   const check::Calm& calm;
   const Balancers& balancers;
   const OpenCalls& calls;
-  std::map<std::pair<NodeId, NodeId>, std::uint32_t> reported;  // to a balancer, by a backend
-  std::map<NodeId, std::pair<std::uint64_t, Time>> changes;     // of each balancer, and since when
+  Map<std::pair<NodeId, NodeId>, std::uint32_t> reported;  // to a balancer, by a backend
+  Map<NodeId, std::pair<std::uint64_t, Time>> changes;     // of each balancer, and since when
 
   void observe(const Event& event) {
     if (const auto* const probed = delivered<ProbeReply>(event)) {
@@ -106,7 +106,7 @@ struct TheBusiestIsSpared {
 struct NoQueueGrows {
   static constexpr int most = 10;  // seen in 200 runs of 20,000 requests: 4 to 6
   const check::Calm& calm;
-  std::map<NodeId, int> queues;
+  Map<NodeId, int> queues;
 
   Reason observe(const Event& event) {
     if (delivered<Call>(event) != nullptr && ++queues[event.node] > most && is_undisturbed(calm)) {
@@ -126,7 +126,7 @@ struct BalancersDiffer {
   static constexpr std::size_t enough = 10;  // of balancers, and of backends
   const Balancers& balancers;
   Time begin{};
-  std::map<NodeId, std::size_t> picks;
+  Map<NodeId, std::size_t> picks;
   std::size_t total = 0;
   std::optional<Time> herd;  // the first moment at which most picked the same: it can be chance
 
@@ -162,8 +162,8 @@ struct NewcomersWarmUp {
   };
   const check::Calm& calm;
   const Balancers& balancers;
-  std::map<std::pair<NodeId, NodeId>, Start> young;
-  std::map<NodeId, std::uint32_t> known;  // usable before this event
+  Map<std::pair<NodeId, NodeId>, Start> young;
+  Map<NodeId, std::uint32_t> known;  // usable before this event
 
   // One that only gets a weight again need not be cold.
   void observe_before(const Event& event) {

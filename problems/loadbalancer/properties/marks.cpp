@@ -1,11 +1,11 @@
 // LB-L1: a backend goes out and comes back when its signs say so, and all others have their turn.
+#include "common/core/ordered.hpp"
 #include "problems/loadbalancer/properties/pulses.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -152,14 +152,14 @@ struct WhoIsWellIsUsed {
     State state{};
   };
   const Pulses& pulses;
-  std::map<Pair, Due> due;  // what must be marked before the next moment
+  Map<Pair, Due> due;  // what must be marked before the next moment
 
   Reason observe_before(const Event& event) {
     if (Reason reason = judge_due(event.time)) return reason;
     const Seen* const seen = pulses.balancers.find(event.node);
     if (seen == nullptr) return std::nullopt;
     if (check::is_crash(event)) {
-      std::erase_if(due, [&](const auto& one) { return one.first.first == event.node; });
+      erase_if(due, [&](const auto& one) { return one.first.first == event.node; });
     }
     if (sent<Probe>(event) != nullptr) note_probes(event, *seen);
     if (const auto* const marked = output_of<Marked>(event)) {

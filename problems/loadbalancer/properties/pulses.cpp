@@ -67,7 +67,7 @@ void Pulses::observe(const Event& event) {
   const Seen* const seen = balancers.find(event.node);
   if (seen == nullptr) return;
   if (check::is_crash(event)) {
-    std::erase_if(all, [&](const auto& one) { return one.first.first == event.node; });
+    erase_if(all, [&](const auto& one) { return one.first.first == event.node; });
   } else if (const auto* const probe = sent<Probe>(event)) {
     Pulse& pulse = all[{event.node, event.peer}];
     note_probe(pulse.probes, probe->probe, seen->config, event.time);
@@ -107,9 +107,9 @@ void Pulses::note_reply(const Event& event, const CallReply& reply, const Seen& 
     calls.begin_row(event.time);
     pulse.marks.ejections_surely = 0;
   }
-  const auto answered = calls.open.extract({reply.request, reply.attempt});
-  if (answered.empty()) return;
-  const OpenCall call = answered.mapped();
+  const auto answered = calls.open.take({reply.request, reply.attempt});
+  if (!answered) return;
+  const OpenCall call = *answered;
   calls.waits = 0;  // it was busy
   const bool is_late = event.time - call.since >= seen.config.call_timeout / clock_error;
   if (!is_ok || is_late) {
@@ -128,7 +128,7 @@ void Pulses::note_reply(const Event& event, const CallReply& reply, const Seen& 
   calls.failed = pulse.marks.ejections = 0;
   pulse.marks.was_down = pulse.probes.say_down;
   const Duration surely_over = clock_error * seen.config.call_timeout + seen.config.probe_interval;
-  std::erase_if(calls.open, [&](const auto& one) {
+  erase_if(calls.open, [&](const auto& one) {
     return is_exact && event.time - one.second.since > surely_over;
   });
 }

@@ -2,11 +2,10 @@
 // is counted twice: what a balancer may have counted, and what it surely has.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "problems/loadbalancer/properties/checkers.hpp"
 
 #include <cstdint>
-#include <map>
-#include <set>
 #include <utility>
 
 namespace dsys::loadbalancer {
@@ -24,8 +23,8 @@ struct Probes {
 };
 
 struct Calls {
-  std::map<CallId, OpenCall> open;  // without an answer
-  std::uint32_t failed = 0;         // at most, since the last that was fine
+  Map<CallId, OpenCall> open;  // without an answer
+  std::uint32_t failed = 0;    // at most, since the last that was fine
   Time failed_at{};
   std::uint32_t surely_failed = 0;  // answers in a row that came in time and said so
   Time surely_failed_at{};          // the latest
@@ -62,9 +61,9 @@ struct Pulse {
 struct Pulses {
   const check::Calm& calm;
   const Balancers& balancers;
-  std::map<Pair, Pulse> all;
-  std::set<NodeId> at_cap;  // balancers that may have as many ejected as they may
-  std::map<NodeId, std::uint64_t> changes;
+  Map<Pair, Pulse> all;
+  Set<NodeId> at_cap;  // balancers that may have as many ejected as they may
+  Map<NodeId, std::uint64_t> changes;
   bool is_exact = true;  // there was no fault: clocks are right, and timers ring in time
 
   void observe(const Event& event);

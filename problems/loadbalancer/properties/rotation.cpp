@@ -1,4 +1,5 @@
 // LB-S1, LB-S2, LB-S4, LB-S8 and LB-S11: what turns are worth.
+#include "common/core/ordered.hpp"
 #include "problems/loadbalancer/properties/checkers.hpp"
 
 #include <fmt/format.h>
@@ -7,7 +8,6 @@
 #include <array>
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -55,7 +55,7 @@ struct EachPick {
     State state;
   };
   const Balancers& balancers;
-  std::map<NodeId, Row> rows;
+  Map<NodeId, Row> rows;
 
   Reason observe(const Event& event) {
     Reason reason = judge(event);
@@ -79,7 +79,7 @@ struct EachPick {
   }
 };
 
-bool are_equal(const std::map<NodeId, std::uint32_t>& weights) {
+bool are_equal(const Map<NodeId, std::uint32_t>& weights) {
   return std::all_of(weights.begin(), weights.end(),
                      [&](const auto& one) { return one.second == weights.begin()->second; });
 }
@@ -111,7 +111,7 @@ struct NobodyIsPassedOver {
 // --- LB-S2 ---
 
 struct WeightsAreExact {
-  std::map<NodeId, std::uint64_t> picks;
+  Map<NodeId, std::uint64_t> picks;
   std::uint64_t total = 0;
 
   Reason judge(const Event& event, const Call& /*call*/, const Seen& seen, const Stretch& stretch) {
@@ -134,7 +134,7 @@ struct WeightsAreExact {
 // --- LB-S8 ---
 
 struct PicksAreSpreadOut {
-  std::map<NodeId, std::int64_t> picks;
+  Map<NodeId, std::int64_t> picks;
   std::int64_t total = 0;
 
   Reason judge(const Event& event, const Call& call, const Seen& seen, const Stretch&) {
@@ -157,7 +157,7 @@ struct PicksAreSpreadOut {
 // --- LB-S4 ---
 
 struct CountsStayEven {
-  std::map<NodeId, std::uint64_t> picks;
+  Map<NodeId, std::uint64_t> picks;
 
   Reason judge(const Event& event, const Call& call, const Seen& seen, const Stretch& stretch) {
     const auto& usable = seen.usable;
@@ -180,14 +180,15 @@ struct CountsStayEven {
 struct TurnsHaveNumbers {
   static constexpr std::array heeds{EventKind::send};
   const Balancers& balancers;
-  std::map<NodeId, NodeId> first_picks;
+  Map<NodeId, NodeId> first_picks;
 
   Reason observe(const Event& event) {
     const Seen* const seen = picked(event) == nullptr ? nullptr : balancers.find(event.node);
     if (seen == nullptr || !seen->goes_in_turns() || !seen->config.first_turn) return std::nullopt;
     const bool is_as_given =
         seen->changes == 1 && !seen->usable.empty() && are_equal(seen->weights);
-    if (!is_as_given || !first_picks.emplace(event.node, event.peer).second) return std::nullopt;
+    if (!is_as_given || !first_picks.try_emplace(event.node, event.peer).second)
+      return std::nullopt;
     const std::uint64_t round = seen->usable.size();
     for (const auto& [other, backend] : first_picks) {
       const std::uint64_t turn = balancers.find(other)->config.first_turn.value_or(0);

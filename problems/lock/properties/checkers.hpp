@@ -1,14 +1,13 @@
 // What several properties of the lock share. Included by their files only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/properties/checker_support.hpp"
 #include "problems/lock/harness/parts.hpp"
 #include "problems/lock/properties/trouble.hpp"
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace dsys::lock {
@@ -43,11 +42,11 @@ struct Ownership {
 
 // Who owns, and which leases and keys there are, by what store and clients tell.
 struct Ledger {
-  std::map<LeaseId, NodeId> granted;  // to whom
-  std::set<LeaseId> ended;
-  std::set<LeaseId> abandoned;  // their clients have crashed since
-  std::map<Revision, QueueKey> keys;
-  std::map<NodeId, Ownership> latest;  // of each client
+  Map<LeaseId, NodeId> granted;  // to whom
+  Set<LeaseId> ended;
+  Set<LeaseId> abandoned;  // their clients have crashed since
+  Map<Revision, QueueKey> keys;
+  Map<NodeId, Ownership> latest;  // of each client
   Seconds longest_ttl = 0;
   Revision latest_grant = 0;
 
@@ -148,7 +147,7 @@ constexpr Duration hand_over_within = 80ms;  // eight messages, one after the ot
 
 // Who wants the lock and has not got it, and since when.
 struct Wanting {
-  std::map<NodeId, Time> since;
+  Map<NodeId, Time> since;
 
   void observe(const Event& event) {
     if (output_of<Requested>(event) != nullptr) since[event.node] = event.time;

@@ -1,14 +1,13 @@
 // What a client reports and does as the owner, LK-S9 to LK-S11: whether its reports agree with each
 // other, with what it asks of the resource, and with its task.
+#include "common/core/ordered.hpp"
 #include "problems/lock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -19,8 +18,8 @@ namespace {
 // --- LK-S9 ---
 
 struct ReportsArePaired {
-  std::map<NodeId, Revision> owned;  // the token of each that has reported Acquired, and no end yet
-  std::set<NodeId> wanting;          // have reported Requested since they last owned the lock
+  Map<NodeId, Revision> owned;  // the token of each that has reported Acquired, and no end yet
+  Set<NodeId> wanting;          // have reported Requested since they last owned the lock
 
   Reason observe(const Event& event) {
     if (is_crash(event)) {
@@ -70,7 +69,7 @@ struct ReportsArePaired {
 
 // And an owner does not give the lock back before it says so.
 struct OnlyOwnersAsk {
-  std::set<NodeId> owners;  // by their own reports
+  Set<NodeId> owners;  // by their own reports
 
   Reason observe(const Event& event) {
     if (output_of<Acquired>(event) != nullptr) owners.insert(event.node);
@@ -125,9 +124,9 @@ struct RoundsAreDoneOnce {
   const Ledger& ledger;
   const Trouble& trouble;
   const Certainty& certainty;
-  std::map<NodeId, Task> tasks;
-  std::map<NodeId, Round> rounds;
-  std::map<NodeId, Rest> rests;  // before the next round; none is asked for after a crash
+  Map<NodeId, Task> tasks;
+  Map<NodeId, Round> rounds;
+  Map<NodeId, Rest> rests;  // before the next round; none is asked for after a crash
 
   Reason observe(const Event& event) {
     if (const auto* const told = output_of<Task>(event)) {

@@ -1,12 +1,11 @@
 // What is fair in the queue, LK-L3 and LK-L4: who is next, and whom a release wakes.
+#include "common/core/ordered.hpp"
 #include "problems/lock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -90,9 +89,9 @@ struct NoHerd {
   const Ledger& ledger;
   const Trouble& trouble;
   const Wanting& wanting;
-  std::set<NodeId> old_waiters;                   // from before the release
-  std::set<WatchName> watches;                    // that reached the store, of these sessions
-  std::map<Revision, std::set<NodeId>> woken_by;  // a removal
+  Set<NodeId> old_waiters;              // from before the release
+  Set<WatchName> watches;               // that reached the store, of these sessions
+  Map<Revision, Set<NodeId>> woken_by;  // a removal
   bool is_changing_hands = false;
   Time released_at{};
   unsigned requests = 0;
@@ -101,7 +100,7 @@ struct NoHerd {
     if (output_of<Released>(event) != nullptr) begin(event);
     if (output_of<Acquired>(event) != nullptr) is_changing_hands = false;
     if (output_of<Requested>(event) != nullptr || is_crash(event)) {
-      std::erase_if(watches, [&](const WatchName& one) { return one.first == event.node; });
+      erase_if(watches, [&](const WatchName& one) { return one.first == event.node; });
     }
     if (event.kind == EventKind::send) return judge_notification(event);
     if (event.kind == EventKind::deliver) return judge_request(event);
@@ -124,7 +123,7 @@ struct NoHerd {
     for (const WatchEvent& change : news->events) {
       const bool waits = watches.contains({event.peer, news->watch_id});
       if (change.event != WatchEventType::remove || !waits) continue;
-      std::set<NodeId>& woken = woken_by[change.kv.mod_revision];
+      Set<NodeId>& woken = woken_by[change.kv.mod_revision];
       woken.insert(event.peer);
       if (woken.size() < 2) continue;
       return fmt::format("one removal, of {}, wakes {} and {}", change.kv.key, *woken.begin(),
@@ -135,7 +134,7 @@ struct NoHerd {
 
   Reason judge_request(const Event& event) {
     if (const auto* const watch = message_of<WatchCreateRequest>(event)) {
-      watches.emplace(event.peer, watch->watch_id);
+      watches.insert({event.peer, watch->watch_id});
     }
     const bool is_question = message_of<RangeRequest>(event) != nullptr ||
                              message_of<TxnRequest>(event) != nullptr ||

@@ -3,15 +3,14 @@
 //
 // Whose a request is, is not seen by its token, which may be wrong, but by when it left: it belongs
 // to the ownership that its client had last reported then.
+#include "common/core/ordered.hpp"
 #include "problems/lock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -25,7 +24,7 @@ struct StaleWritesAreRefused {
   // The ownership in which a client last sent this, by its grant; 0: in none. A client that comes
   // back after a crash may count its calls from 1 again.
   using Request = std::pair<NodeId, std::pair<Call, Revision>>;
-  std::map<Request, Revision> sent_in;
+  Map<Request, Revision> sent_in;
   Revision latest_served = 0;
 
   Reason observe(const Event& event) {
@@ -96,7 +95,7 @@ struct NoIncrementIsLost {
 
 // Liveness is about clients that say that they want the lock: who never says so is not seen here.
 struct LockChangesHands {
-  std::set<NodeId> wanting;
+  Set<NodeId> wanting;
   std::optional<NodeId> first;
 
   Reason observe(const Event& event) {
@@ -112,7 +111,7 @@ struct LockChangesHands {
 
 // Not an error: no lock service can prevent it. What is done with the belief is judged.
 struct TwoBelieve {
-  std::set<NodeId> believers;
+  Set<NodeId> believers;
 
   Reason observe(const Event& event) {
     const bool stops = output_of<Released>(event) != nullptr || output_of<Lost>(event) != nullptr;
@@ -128,7 +127,7 @@ struct TwoBelieve {
 
 struct LeaseIsOutlasted {
   const Ledger& ledger;
-  std::map<NodeId, Time> acquired_at;
+  Map<NodeId, Time> acquired_at;
 
   Reason observe(const Event& event) {
     if (output_of<Acquired>(event) != nullptr) acquired_at[event.node] = event.time;

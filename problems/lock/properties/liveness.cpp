@@ -1,15 +1,14 @@
 // Liveness, LK-L1, LK-L2 and LK-L5 to LK-L9; fairness.cpp has the two about the queue. Time limits
 // run only while the store is up and nobody is disturbed (trouble.hpp). What each grants after a
 // disturbance stands above it.
+#include "common/core/ordered.hpp"
 #include "problems/lock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace dsys::lock {
@@ -147,9 +146,9 @@ struct HoldersKeepIt {
   const Ledger& ledger;
   const Trouble& trouble;
   const Certainty& certainty;
-  std::map<NodeId, Time> held_since;
-  std::set<NodeId> told;                    // that the lock, the key or the lease is theirs no more
-  std::map<NodeId, Time> answered_late_at;  // and it has asked the resource for nothing since
+  Map<NodeId, Time> held_since;
+  Set<NodeId> told;                    // that the lock, the key or the lease is theirs no more
+  Map<NodeId, Time> answered_late_at;  // and it has asked the resource for nothing since
 
   Reason observe_before(const Event& event) {
     const auto owner = ledger.owner();
@@ -237,15 +236,14 @@ struct ReleasesAreRepeated {
   const Ledger& ledger;
   const Trouble& trouble;
   const Certainty& certainty;
-  std::map<NodeId, Release> open;  // the key is still there
+  Map<NodeId, Release> open;  // the key is still there
 
   Reason observe_before(const Event& event) {
     auto late = judge(event.time);
     if (is_crash(event)) open.erase(event.node);
     if (output_of<Released>(event) != nullptr) begin(event);
     if (const auto* const removed = output_of<KeyRemoved>(event)) {
-      std::erase_if(open,
-                    [&](const auto& one) { return one.second.key == removed->create_revision; });
+      erase_if(open, [&](const auto& one) { return one.second.key == removed->create_revision; });
     }
     return late;
   }
@@ -280,9 +278,9 @@ struct ReleasesAreRepeated {
 struct RoundsGoOn {
   const Ledger& ledger;
   const Trouble& trouble;
-  std::map<NodeId, Task> tasks;
-  std::map<NodeId, std::uint32_t> rounds_done;  // in this life
-  std::map<NodeId, Time> idle_since;
+  Map<NodeId, Task> tasks;
+  Map<NodeId, std::uint32_t> rounds_done;  // in this life
+  Map<NodeId, Time> idle_since;
 
   Reason observe_before(const Event& event) {
     auto late = judge(event.time);
@@ -338,8 +336,8 @@ struct RoundsGoOn {
 struct LossIsReported {
   const Ledger& ledger;
   const Trouble& trouble;
-  std::set<NodeId> owners;         // by their own reports
-  std::map<NodeId, Time> lost_at;  // the lease of its ownership has ended, and it has not said so
+  Set<NodeId> owners;         // by their own reports
+  Map<NodeId, Time> lost_at;  // the lease of its ownership has ended, and it has not said so
 
   Reason observe_before(const Event& event) {
     auto late = judge(event.time);

@@ -2,13 +2,13 @@
 // tell: keys and leases with their revisions, and what each client reports.
 //
 // fencing.cpp has LK-S2 and LK-S8, which are about the resource; liveness.cpp has the rest.
+#include "common/core/ordered.hpp"
 #include "problems/lock/harness/parts.hpp"
 #include "problems/lock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -129,7 +129,7 @@ struct NobodyEntersWithoutKey {
 struct NothingLeavesAfterTheLease {
   const Ledger& ledger;
   const Clocks& clocks;
-  std::map<LeaseId, Time> granted_at;
+  Map<LeaseId, Time> granted_at;
 
   Reason observe(const Event& event) {
     if (const auto* const granted = output_of<LeaseGranted>(event)) {

@@ -2,14 +2,13 @@
 // it; and for how long a client may be certain of its lease. Included by the judges only.
 #pragma once
 
-#include "common/properties/checker_support.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/time.hpp"
+#include "common/properties/checker_support.hpp"
 #include "problems/lock/harness/parts.hpp"
 
 #include <algorithm>
 #include <charconv>
-#include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -27,8 +26,8 @@ inline Duration time_told(std::string_view text) {
 
 // A clock that is off by more than the task allows, by what the world says of it.
 struct Clocks {
-  std::map<std::string, bool, std::less<>> wrong;  // by the node's name
-  std::map<std::string, Time, std::less<>> changed_at;
+  Map<std::string, bool> wrong;  // by the node's name
+  Map<std::string, Time> changed_at;
 
   void observe(const Event& event) {
     constexpr std::string_view head = "the clock of ";
@@ -127,12 +126,12 @@ struct Certainty {
     bool is_beyond_doubt(Time now) const { return now + ttl / 5 < until; }
   };
 
-  std::map<std::pair<NodeId, Call>, Time> sent_at;
-  std::map<LeaseId, Lease> leases;
+  Map<std::pair<NodeId, Call>, Time> sent_at;
+  Map<LeaseId, Lease> leases;
 
   void observe(const Event& event) {
     if (check::is_crash(event)) {
-      std::erase_if(sent_at, [&](const auto& one) { return one.first.first == event.node; });
+      erase_if(sent_at, [&](const auto& one) { return one.first.first == event.node; });
     } else if (event.kind == EventKind::send) {
       if (const auto* const ask = message_of<LeaseGrantRequest>(event)) {
         sent_at.try_emplace({event.node, ask->call}, event.time);

@@ -1,12 +1,11 @@
 // QU-S14, QU-L3, QU-L4 and the witnesses QU-W1 to QU-W7, without which a run was not worth judging.
+#include "common/core/ordered.hpp"
 #include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -20,17 +19,17 @@ namespace {
 // What brokers have told producers: that a record is stored, and with it all that have come before.
 struct Acknowledged {
   using Line = std::tuple<NodeId, Partition, ProducerId, ProducerEpoch>;
-  std::map<Line, std::set<std::pair<Sequence, Number>>> open{};
-  std::set<Number> stored{};
-  std::set<std::pair<Line, Sequence>> hasty{};  // were last sent with `acks` leader
-  std::map<Line, std::set<std::pair<Sequence, Number>>> unsafe{};  // only the leader has them
+  Map<Line, Set<std::pair<Sequence, Number>>> open{};
+  Set<Number> stored{};
+  Set<std::pair<Line, Sequence>> hasty{};                // were last sent with `acks` leader
+  Map<Line, Set<std::pair<Sequence, Number>>> unsafe{};  // only the leader has them
 
   void observe(const Event& event) {
     if (const auto* const one = sent<Produce>(event)) {
       const Line line = line_of(event.node, one->partition, one->origin);
-      open[line].emplace(one->origin.sequence, one->record.number);
+      open[line].insert({one->origin.sequence, one->record.number});
       hasty.erase({line, one->origin.sequence});
-      if (one->acks == Acks::leader) hasty.emplace(line, one->origin.sequence);
+      if (one->acks == Acks::leader) hasty.insert({line, one->origin.sequence});
     }
     const auto* const reply = delivered<ProduceReply>(event);
     if (reply == nullptr || reply->status != Status::ok) return;
@@ -39,11 +38,11 @@ struct Acknowledged {
     const bool is_hasty = hasty.contains({line, last});
     auto& records = open[line];
     while (!records.empty() && records.begin()->first <= last) {
-      const auto record = records.extract(records.begin()).value();
+      const auto record = *records.begin();
+      records.erase(records.begin());
       if (stored.insert(record.second).second && is_hasty) unsafe[line].insert(record);
     }
-    if (!is_hasty)
-      std::erase_if(unsafe[line], [last](const auto& one) { return one.first <= last; });
+    if (!is_hasty) erase_if(unsafe[line], [last](const auto& one) { return one.first <= last; });
   }
   bool is_unsafe(Number number) const {
     return std::any_of(unsafe.begin(), unsafe.end(), [number](const auto& line) {
@@ -59,18 +58,18 @@ struct Acknowledged {
 // What each producer has refused, or has to refuse, in its present life.
 struct Refused {
   struct Producer {
-    std::set<std::pair<ProducerId, ProducerEpoch>> used{};
+    Set<std::pair<ProducerId, ProducerEpoch>> used{};
     std::optional<Time> fenced_at{};  // when a broker said so, of one of these
-    std::map<Number, unsigned> come{};
-    std::map<Number, Status> never_to_send{};
+    Map<Number, unsigned> come{};
+    Map<Number, Status> never_to_send{};
   };
-  std::map<NodeId, Producer> all{};
+  Map<NodeId, Producer> all{};
 
   void observe(const Event& event) {
     if (check::is_crash(event)) {
       all.erase(event.node);
     } else if (const auto* const produce = sent<Produce>(event)) {
-      all[event.node].used.emplace(produce->origin.producer, produce->origin.epoch);
+      all[event.node].used.insert({produce->origin.producer, produce->origin.epoch});
     } else if (const auto* const reply = delivered<ProduceReply>(event)) {
       Producer& one = all[event.node];
       const bool is_own = one.used.contains({reply->origin.producer, reply->origin.epoch});
@@ -92,8 +91,8 @@ struct ClientsHearTheTruth {
   const Roles& roles;
   const Acknowledged& acknowledged;
   const Refused& refused;
-  std::map<NodeId, Life> lives{};                    // that producers have told of
-  std::map<ProducerId, InitProducerReply> latest{};  // of each name the highest epoch
+  Map<NodeId, Life> lives{};                    // that producers have told of
+  Map<ProducerId, InitProducerReply> latest{};  // of each name the highest epoch
 
   Reason observe(const Event& event) {
     if (const auto* const asked = sent<InitProducer>(event)) {
@@ -156,7 +155,7 @@ struct ClientsHearTheTruth {
 
 struct BuffersHaveAnEnd {
   struct Accepted {  // by a producer
-    std::set<Number> open{};
+    Set<Number> open{};
     std::size_t asked = 0;  // times that it was: the network may double a record
     bool is_ready = false;  // it knows who it is, and can send records
   };
@@ -164,13 +163,13 @@ struct BuffersHaveAnEnd {
   const Progress& progress;
   const Acknowledged& acknowledged;
   const Refused& refused;
-  std::map<std::pair<NodeId, Partition>, std::set<Offset>> held{};  // by consumers
-  std::map<NodeId, Accepted> producers{};
+  Map<std::pair<NodeId, Partition>, Set<Offset>> held{};  // by consumers
+  Map<NodeId, Accepted> producers{};
 
   Reason observe(const Event& event) {
     if (check::is_crash(event)) {
       producers.erase(event.node);
-      std::erase_if(held, [&](const auto& one) { return one.first.first == event.node; });
+      erase_if(held, [&](const auto& one) { return one.first.first == event.node; });
     }
     if (const auto* const reply = delivered<FetchReply>(event)) return judge_read(event, *reply);
     if (delivered<InitProducerReply>(event) != nullptr) producers[event.node].is_ready = true;
@@ -213,9 +212,9 @@ struct BuffersHaveAnEnd {
   Reason judge_read(const Event& event, const FetchReply& reply) {
     const QueueConfig* const config = roles.with(event.node, Role::consumer);
     if (config == nullptr) return std::nullopt;
-    std::set<Offset>& all = held[{event.node, reply.partition}];
+    Set<Offset>& all = held[{event.node, reply.partition}];
     for (Offset i = 0; i < reply.records.size(); ++i) all.insert(reply.offset + i);
-    std::erase_if(all, [&](Offset offset) { return progress.has({reply.partition, offset}); });
+    erase_if(all, [&](Offset offset) { return progress.has({reply.partition, offset}); });
     if (all.size() <= config->buffer_max) return std::nullopt;
     return fmt::format("{} has {} records of partition {} in memory, and may have {}", event.node,
                        all.size(), reply.partition, config->buffer_max);
@@ -229,12 +228,12 @@ struct ClientsAreAnswered {
   const check::Calm& calm;
   const Disaster& disaster;
   const Refused& refused;
-  std::map<Number, std::pair<NodeId, Time>> open{};
+  Map<Number, std::pair<NodeId, Time>> open{};
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
     if (check::is_crash(event)) {
-      std::erase_if(open, [&](const auto& one) { return one.second.first == event.node; });
+      erase_if(open, [&](const auto& one) { return one.second.first == event.node; });
     }
     if (const auto* const publish = delivered<Publish>(event)) {
       open.try_emplace(publish->number, event.node, event.time);
@@ -307,11 +306,11 @@ struct PartitionsChangeHands {
 };
 
 struct RecordsAreSentAgain {
-  std::set<std::pair<NodeId, Number>> sent_once{};
+  Set<std::pair<NodeId, Number>> sent_once{};
 
   Reason observe(const Event& event) {
     const auto* const one = sent<Produce>(event);
-    if (one == nullptr || sent_once.emplace(event.node, one->record.number).second) {
+    if (one == nullptr || sent_once.insert({event.node, one->record.number}).second) {
       return std::nullopt;
     }
     return fmt::format("{} sends record {} again", event.node, one->record.number);
@@ -327,7 +326,7 @@ struct ProducersAreFenced {
 };
 
 struct AnotherLeads {
-  std::map<Partition, NodeId> leaders{};
+  Map<Partition, NodeId> leaders{};
 
   Reason observe(const Event& event) {
     const auto* const changed = output_of<StateChanged>(event);

@@ -1,11 +1,11 @@
 // QU-S18: whom producers and consumers ask, and in which order they ask again.
+#include "common/core/ordered.hpp"
 #include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <tuple>
 #include <utility>
@@ -47,15 +47,15 @@ class Repetitions {
     return {node, message.partition, message.origin.producer, message.origin.epoch};
   }
 
-  std::map<Line, std::map<Sequence, std::uint64_t>> unanswered_;
-  std::map<Line, Sent> in_one_go_;  // the latest that was sent again
+  Map<Line, Map<Sequence, std::uint64_t>> unanswered_;
+  Map<Line, Sent> in_one_go_;  // the latest that was sent again
 };
 
 struct LeadersAreAskedInOrder {
   static constexpr Duration patience = 300ms;  // so long the one before may still be asked
   const check::Calm& calm;
-  std::map<NodeId, std::vector<NodeId>> leaders{};
-  std::map<std::tuple<NodeId, Partition, NodeId>, Time> replaced_at{};
+  Map<NodeId, std::vector<NodeId>> leaders{};
+  Map<std::tuple<NodeId, Partition, NodeId>, Time> replaced_at{};
   Repetitions repetitions{};
 
   Reason observe(const Event& event) {

@@ -1,13 +1,12 @@
 // QU-S9, QU-S15 and QU-S16: what is asked of a service that publishes its rows, of workers at a
 // queue that is no log, and of results that go into another topic.
+#include "common/core/ordered.hpp"
 #include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <cstddef>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace dsys::queue {
@@ -17,14 +16,14 @@ namespace {
 
 struct RowsAreEvents {
   const Logs& logs;
-  std::map<Number, Time> rows{};
+  Map<Number, Time> rows{};
 
   Reason observe(const Event& event) {
     if (const auto* const row = output_of<RowWritten>(event)) rows[row->number] = event.time;
     return std::nullopt;
   }
   Reason finish(const check::Ending& ending) const {
-    std::map<Number, Time> missing = rows;
+    Map<Number, Time> missing = rows;
     for (const auto& log : logs.all) {
       for (const auto& one : log.second) {
         const Number number = one.second.record.number;
@@ -54,8 +53,8 @@ struct OneWorksOnAMessage {
     Time claimed_at{};  // when it said so, or got it
   };
   static constexpr Duration pulse = 3s;  // a worker that lives does something within it
-  std::map<NodeId, Work> works{};
-  std::map<NodeId, Time> seen_at{};
+  Map<NodeId, Work> works{};
+  Map<NodeId, Time> seen_at{};
 
   Reason observe(const Event& event) {
     if (event.kind == EventKind::timer) seen_at[event.node] = event.time;
@@ -79,7 +78,7 @@ struct OneWorksOnAMessage {
 // --- QU-S16 ---
 
 struct ResultsAreReadOnce {
-  std::set<Number> seen{};
+  Set<Number> seen{};
 
   Reason observe(const Event& event) {
     const auto* const result = output_of<ResultSeen>(event);

@@ -1,12 +1,11 @@
 // QU-S17, QU-L6 and QU-L7: what brokers say to those who write and read.
+#include "common/core/ordered.hpp"
 #include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -54,9 +53,9 @@ class Refusals {
   }
 
  private:
-  std::map<ProducerId, ProducerEpoch> epochs_;  // the highest that has come to any broker
-  std::set<Asked> stored_;                      // on all in sync
-  std::map<Asked, int> early_;                  // times that it may have been, and was not told
+  Map<ProducerId, ProducerEpoch> epochs_;  // the highest that has come to any broker
+  Set<Asked> stored_;                      // on all in sync
+  Map<Asked, int> early_;                  // times that it may have been, and was not told
 };
 
 struct BrokersTellTheTruth {
@@ -65,8 +64,8 @@ struct BrokersTellTheTruth {
   const Logs& logs;
   const Copies& copies;
   // What it was asked to store. With `acks` all the record is named: what is stored stays.
-  std::map<Asked, std::optional<Number>> questions{};
-  std::map<Place, Number> said{};  // that a record is there
+  Map<Asked, std::optional<Number>> questions{};
+  Map<Place, Number> said{};  // that a record is there
   Refusals refusals{};
 
   Reason observe(const Event& event) {
@@ -143,12 +142,12 @@ struct BrokersTellTheTruth {
 struct ReadersAreAnswered {
   using Question = std::tuple<NodeId, NodeId, Partition>;
   const check::Calm& calm;
-  std::map<Question, Time> open{};
+  Map<Question, Time> open{};
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
     if (check::is_crash(event)) {
-      std::erase_if(open, [&](const auto& one) { return std::get<0>(one.first) == event.node; });
+      erase_if(open, [&](const auto& one) { return std::get<0>(one.first) == event.node; });
     }
     if (const auto* const fetch = delivered<Fetch>(event)) {
       open.try_emplace({event.node, event.peer, fetch->partition}, event.time);
@@ -177,18 +176,18 @@ struct ReadersAreAnswered {
 struct Reigns {
   struct Reign {
     LeaderEpoch epoch = 0;
-    std::set<Asked> come{};                  // from producers
-    std::map<Asked, Offset> places{};        // as it has told followers
-    std::map<Offset, LeaderEpoch> epochs{};  // of the entry before this offset
-    std::map<NodeId, Offset> ends{};  // in this epoch, of all who are in sync or may be about to
+    Set<Asked> come{};                  // from producers
+    Map<Asked, Offset> places{};        // as it has told followers
+    Map<Offset, LeaderEpoch> epochs{};  // of the entry before this offset
+    Map<NodeId, Offset> ends{};         // in this epoch, of all who are in sync or may be about to
   };
   const Roles& roles;
   const ToldStates& states;
-  std::map<std::pair<NodeId, Partition>, Reign> all{};
+  Map<std::pair<NodeId, Partition>, Reign> all{};
 
   void observe(const Event& event) {
     if (check::is_crash(event)) {
-      std::erase_if(all, [&](const auto& one) { return one.first.first == event.node; });
+      erase_if(all, [&](const auto& one) { return one.first.first == event.node; });
     } else if (const auto* const told = delivered<PartitionStates>(event)) {
       for (const PartitionState& one : told->partitions) adopt(event.node, one.partition);
     } else if (const auto* const produce = delivered<Produce>(event)) {
@@ -265,13 +264,13 @@ struct WritersAreToldAtOnce {
   const check::Calm& calm;
   const ToldStates& states;
   const Reigns& reigns;
-  std::set<Asked> come{};  // to this broker, from a producer or from another broker
-  std::map<Asked, Owed> waiting{};
+  Set<Asked> come{};  // to this broker, from a producer or from another broker
+  Map<Asked, Owed> waiting{};
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
     if (check::is_crash(event)) {
-      std::erase_if(waiting, [&](const auto& one) { return std::get<0>(one.first) == event.node; });
+      erase_if(waiting, [&](const auto& one) { return std::get<0>(one.first) == event.node; });
     } else if (const auto* const produce = delivered<Produce>(event)) {
       const Asked asked = asked_of(event.node, produce->partition, produce->origin);
       Owed& one = waiting.try_emplace(asked, Owed{event.peer}).first->second;

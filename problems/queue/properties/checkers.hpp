@@ -1,6 +1,7 @@
 // What several properties of the queue share. Included by their files only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/properties/checker_support.hpp"
 #include "problems/queue/harness/parts.hpp"
 
@@ -8,8 +9,6 @@
 #include <cstdint>
 #include <iterator>
 #include <limits>
-#include <map>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -42,7 +41,7 @@ inline bool is_among(NodeId node, const std::vector<NodeId>& nodes) {
 
 // What each node was given.
 struct Roles {
-  std::map<NodeId, QueueConfig> all;
+  Map<NodeId, QueueConfig> all;
 
   void observe(const Event& event) {
     if (const auto* const given = output_of<Given>(event)) all[given->node] = given->config;
@@ -63,8 +62,8 @@ struct Roles {
 
 // What the controller has said to a broker of the partitions, as far as it counts.
 struct ToldStates {
-  std::map<NodeId, Life> lives{};
-  std::map<std::pair<NodeId, Partition>, PartitionState> latest{};
+  Map<NodeId, Life> lives{};
+  Map<std::pair<NodeId, Partition>, PartitionState> latest{};
 
   void observe(const Event& event) {
     if (const auto* const heartbeat = sent<BrokerHeartbeat>(event)) {
@@ -77,7 +76,7 @@ struct ToldStates {
       }
     } else if (check::is_crash(event)) {
       lives.erase(event.node);
-      std::erase_if(latest, [&](const auto& one) { return one.first.first == event.node; });
+      erase_if(latest, [&](const auto& one) { return one.first.first == event.node; });
     }
   }
   // Null if it does not know.
@@ -102,8 +101,8 @@ inline bool is_undisturbed(const check::Calm& calm) {
 // is promised for that: it takes as many failures at once as there are copies. Nor is it when
 // another broker leads, if a given producer has waited for the leader only.
 struct Disaster {
-  std::map<Partition, PartitionState> states{};
-  std::map<Partition, std::set<NodeId>> keepers{};  // of all that is committed
+  Map<Partition, PartitionState> states{};
+  Map<Partition, Set<NodeId>> keepers{};  // of all that is committed
   bool is_hasty = false;
   bool has_happened = false;
 
@@ -126,8 +125,8 @@ struct Disaster {
   void adopt(const PartitionState& state) {
     const PartitionState before = std::exchange(states[state.partition], state);
     has_happened = has_happened || (is_hasty && state.leader != before.leader);
-    std::set<NodeId>& keeping = keepers[state.partition];
-    std::set<NodeId> now;
+    Set<NodeId>& keeping = keepers[state.partition];
+    Set<NodeId> now;
     for (const NodeId member : state.isr) {
       if (!is_among(member, before.isr) || keeping.contains(member)) now.insert(member);
     }
@@ -142,9 +141,9 @@ struct Copies {
     LeaderEpoch reign = 0;  // in which the same broker began to lead
   };
   struct Copied {
-    std::map<LeaderEpoch, Known> states;  // a leader may go by an earlier one for a while
+    Map<LeaderEpoch, Known> states;  // a leader may go by an earlier one for a while
     // What a broker had when somebody else led may be gone: so this is of each reign.
-    std::map<std::pair<LeaderEpoch, NodeId>, Offset> ends;
+    Map<std::pair<LeaderEpoch, NodeId>, Offset> ends;
     Offset common = 0;  // never falls: what was committed stays so
   };
   // What the latest question of a follower has changed.
@@ -155,7 +154,7 @@ struct Copies {
     Offset common = 0;
   };
   const Roles& roles;
-  std::map<Partition, Copied> all{};
+  Map<Partition, Copied> all{};
   Before latest{};
 
   void observe(const Event& event) {
@@ -213,7 +212,7 @@ struct Reading {
 };
 
 struct Logs {
-  std::map<Partition, std::map<Offset, Reading>> all{};
+  Map<Partition, Map<Offset, Reading>> all{};
 
   // Calls `visit(place, record, known reading or null)` for each record that the event lets be
   // read.
@@ -243,10 +242,10 @@ struct Logs {
 // --- What consumers have done ---
 
 struct Progress {
-  std::map<Partition, std::set<Offset>> finished{};  // processed, or parked
-  std::map<Partition, Offset> begins{};              // what was deleted lies before
-  std::map<Partition, Offset> ends{};                // of the longest part without a gap
-  std::map<Partition, Time> latest{};
+  Map<Partition, Set<Offset>> finished{};  // processed, or parked
+  Map<Partition, Offset> begins{};         // what was deleted lies before
+  Map<Partition, Offset> ends{};           // of the longest part without a gap
+  Map<Partition, Time> latest{};
 
   void observe(const Event& event) {
     if (const auto* const one = output_of<Processed>(event)) {
@@ -270,7 +269,7 @@ struct Progress {
 
  private:
   void finish(Time now, Partition partition, Offset offset) {
-    const std::set<Offset>& all = finished[partition];
+    const Set<Offset>& all = finished[partition];
     finished[partition].insert(offset);
     latest[partition] = now;
     Offset& end = ends[partition];

@@ -1,12 +1,11 @@
 // QU-S12, QU-L5 and QU-L9: what followers have, and who counts as in sync.
+#include "common/core/ordered.hpp"
 #include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,15 +25,15 @@ struct LaggardsLeave {
   const Roles& roles;
   const check::Calm& calm;
   const ToldStates& told;
-  std::map<Partition, PartitionState> states{};
-  std::map<std::pair<Partition, NodeId>, Time> heard{};   // by the leader; and when it was told
-  std::map<std::pair<Partition, NodeId>, Offset> ends{};  // of logs
+  Map<Partition, PartitionState> states{};
+  Map<std::pair<Partition, NodeId>, Time> heard{};   // by the leader; and when it was told
+  Map<std::pair<Partition, NodeId>, Offset> ends{};  // of logs
   // When it had all that its leader has, as that has heard; and the latest wish of a leader.
-  std::map<std::pair<Partition, NodeId>, Latest> complete{};
-  std::map<Partition, Latest> wishes{};
+  Map<std::pair<Partition, NodeId>, Latest> complete{};
+  Map<Partition, Latest> wishes{};
   // From which offset on it was sent entries last, and since when.
-  std::map<std::pair<Partition, NodeId>, std::pair<Offset, Time>> missing{};
-  std::map<std::pair<Partition, NodeId>, Latest> leads_since{};  // as it was told
+  Map<std::pair<Partition, NodeId>, std::pair<Offset, Time>> missing{};
+  Map<std::pair<Partition, NodeId>, Latest> leads_since{};  // as it was told
 
   Reason observe(const Event& event) {
     if (const auto* const changed = output_of<StateChanged>(event)) {
@@ -86,8 +85,8 @@ struct LaggardsLeave {
     const QueueConfig* const config = roles.with(event.node, Role::broker);
     if (config == nullptr || state.epoch != wish.epoch) return std::nullopt;
     // Each change gets an epoch, and everybody has to ask anew: also if it changes nothing.
-    const std::set<NodeId> wanted(wish.isr.begin(), wish.isr.end());
-    if (wanted == std::set<NodeId>(state.isr.begin(), state.isr.end())) {
+    const Set<NodeId> wanted(wish.isr.begin(), wish.isr.end());
+    if (wanted == Set<NodeId>(state.isr.begin(), state.isr.end())) {
       return fmt::format("{} asks the controller for those in sync who are in sync already",
                          event.node);
     }
@@ -142,14 +141,14 @@ struct CopiesAreComplete {
   struct Known {
     PartitionState state{};
     Offset committed = 0;
-    std::map<NodeId, Offset> complete{};    // so far each has had it, since its start
-    std::map<NodeId, LeaderEpoch> begun{};  // the epoch at its start
-    std::map<NodeId, std::map<LeaderEpoch, Offset>> asked{};  // from where, as leaders have heard
-    std::map<std::pair<NodeId, LeaderEpoch>, std::set<NodeId>> joining{};  // as a leader wishes
+    Map<NodeId, Offset> complete{};                 // so far each has had it, since its start
+    Map<NodeId, LeaderEpoch> begun{};               // the epoch at its start
+    Map<NodeId, Map<LeaderEpoch, Offset>> asked{};  // from where, as leaders have heard
+    Map<std::pair<NodeId, LeaderEpoch>, Set<NodeId>> joining{};  // as a leader wishes
   };
   const Disaster& disaster;
   const ToldStates& told;
-  std::map<Partition, Known> all{};
+  Map<Partition, Known> all{};
 
   Reason observe(const Event& event) {
     if (check::is_boot(event)) {
@@ -247,7 +246,7 @@ struct FollowersCatchUp {
   static constexpr Duration patience = done_within / 2;
   static constexpr unsigned answers_max = 3;  // some may be copies
   const check::Calm& calm;
-  std::map<std::pair<NodeId, Partition>, Question> open{};
+  Map<std::pair<NodeId, Partition>, Question> open{};
 
   Reason observe(const Event& event) {
     const auto* const reply = delivered<ReplicaFetchReply>(event);

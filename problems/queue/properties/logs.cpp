@@ -1,4 +1,5 @@
 // QU-S1, QU-S2, QU-S3, QU-S8 and QU-S11: what the log has, in which order, and whose it is.
+#include "common/core/ordered.hpp"
 #include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
@@ -7,9 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,7 +26,7 @@ struct NothingAcknowledgedIsLost {
   const check::Calm& calm;
   const Disaster& disaster;
   const Logs& logs;
-  std::map<Number, std::pair<NodeId, Time>> told{};  // who has said that it is stored, and when
+  Map<Number, std::pair<NodeId, Time>> told{};  // who has said that it is stored, and when
   Time judged_at{};
 
   Reason observe_before(const Event& event) {
@@ -48,7 +47,7 @@ struct NothingAcknowledgedIsLost {
   Reason judge(Time now) const {
     const bool is_known = all_are_well(calm) && now - calm.since() > patience;
     if (!is_known || disaster.has_happened) return std::nullopt;
-    std::set<Number> there;
+    Set<Number> there;
     for (const auto& log : logs.all) {
       for (const auto& one : log.second) {
         if (now - one.second.latest_at < round_time) there.insert(one.second.record.number);
@@ -69,8 +68,8 @@ struct OnlyWhatIsCommittedCounts {
   const Disaster& disaster;
   const Logs& logs;
   const Copies& copies;
-  std::map<std::pair<NodeId, Partition>, std::uint32_t> wanted{};  // by readers, at most
-  std::set<std::pair<NodeId, Partition>> hasty{};  // producers that do not wait for all copies
+  Map<std::pair<NodeId, Partition>, std::uint32_t> wanted{};  // by readers, at most
+  Set<std::pair<NodeId, Partition>> hasty{};  // producers that do not wait for all copies
 
   Reason observe_before(const Event& event) {
     Reason reason = judge_answer(event);
@@ -129,8 +128,8 @@ struct Accepted {
 };
 
 struct Publications {
-  std::map<NodeId, unsigned> starts{};
-  std::map<Number, Accepted> all{};
+  Map<NodeId, unsigned> starts{};
+  Map<Number, Accepted> all{};
   std::uint64_t count = 0;
 
   void observe(const Event& event) {
@@ -149,7 +148,7 @@ struct Publications {
 
 // Ranks that must not fall from one offset to the next.
 struct Ranks {
-  std::map<Offset, std::uint64_t> all{};
+  Map<Offset, std::uint64_t> all{};
 
   bool fits(Offset offset, std::uint64_t rank) {
     const auto next = all.upper_bound(offset);
@@ -166,13 +165,13 @@ struct EachIsStoredOnce {
   const Disaster& disaster;
   const Publications& publications;
   const Logs& logs;
-  std::map<Number, std::set<Place>> places{};
+  Map<Number, Set<Place>> places{};
 
   Reason observe_before(const Event& event) {
     Reason reason;
     logs.each_read(event, [&](const Place& place, const LogRecord& record, const Reading* known) {
       if (known != nullptr) return;
-      std::set<Place>& all = places[record.number];
+      Set<Place>& all = places[record.number];
       all.insert(place);
       const auto published = publications.all.find(record.number);
       const unsigned most = published == publications.all.end() ? 0 : published->second.times;
@@ -190,8 +189,8 @@ struct OrderIsKept {
   const Disaster& disaster;
   const Publications& publications;
   const Logs& logs;
-  std::map<std::pair<Partition, Session>, Ranks> ranks{};
-  std::map<std::string, Partition> homes{};  // of keys
+  Map<std::pair<Partition, Session>, Ranks> ranks{};
+  Map<std::string, Partition> homes{};  // of keys
 
   Reason observe_before(const Event& event) {
     Reason reason;
@@ -227,8 +226,8 @@ struct OldInstancesAreShutOut {
   const Roles& roles;
   const Publications& publications;
   const Logs& logs;
-  std::map<Session, std::uint64_t> instances{};
-  std::map<std::pair<Partition, std::string>, Ranks> ranks{};
+  Map<Session, std::uint64_t> instances{};
+  Map<std::pair<Partition, std::string>, Ranks> ranks{};
 
   Reason observe_before(const Event& event) {
     if (delivered<InitProducerReply>(event) != nullptr) {

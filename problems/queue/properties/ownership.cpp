@@ -1,12 +1,11 @@
 // QU-S6, QU-S13, QU-Q1 and QU-L8: whose a partition is, and who is there.
+#include "common/core/ordered.hpp"
 #include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,10 +22,10 @@ struct OnlyTheOwnerWorks {
   struct Member {
     Life life = 0;
     AssignmentNumber confirmed = 0;
-    std::map<AssignmentNumber, std::map<Partition, Generation>> told{};
+    Map<AssignmentNumber, Map<Partition, Generation>> told{};
   };
   const Roles& roles;
-  std::map<NodeId, Member> members{};
+  Map<NodeId, Member> members{};
 
   Reason observe(const Event& event) {
     if (roles.with(event.node, Role::consumer) == nullptr) return std::nullopt;
@@ -75,7 +74,7 @@ struct SharesAreEven {
   static constexpr Duration moment = 300ms;
   const Roles& roles;
   const check::Calm& calm;
-  std::map<NodeId, std::map<Partition, Time>> read{};
+  Map<NodeId, Map<Partition, Time>> read{};
 
   Reason observe(const Event& event) {
     const auto* const fetch = sent<Fetch>(event);
@@ -87,7 +86,7 @@ struct SharesAreEven {
   Reason finish(const check::Ending& ending) const {
     const bool is_known = all_are_well(calm) && ending.time - calm.since() > done_within + moment;
     if (!is_known) return std::nullopt;
-    std::map<NodeId, std::size_t> counts;
+    Map<NodeId, std::size_t> counts;
     for (const auto& one : roles.all) {
       if (one.second.role == Role::consumer) counts[one.first] = 0;
     }
@@ -117,9 +116,9 @@ std::optional<Life> life_in(const Event& event) {
 // Others know by this number alone that they speak with one that has forgotten everything.
 struct EachStartIsANewLife {
   const Roles& roles;
-  std::map<NodeId, std::set<Life>> latest{};  // since the latest start
-  std::map<NodeId, std::set<Life>> earlier{};
-  std::map<std::pair<ProducerId, ProducerEpoch>, Life> named{};  // by the controller
+  Map<NodeId, Set<Life>> latest{};  // since the latest start
+  Map<NodeId, Set<Life>> earlier{};
+  Map<std::pair<ProducerId, ProducerEpoch>, Life> named{};  // by the controller
 
   Reason judge_origin(NodeId node, const Origin& origin) const {
     const auto life = named.find({origin.producer, origin.epoch});
@@ -128,7 +127,8 @@ struct EachStartIsANewLife {
                        origin.epoch);
   }
   Reason observe(const Event& event) {
-    if (check::is_boot(event)) earlier[event.node].merge(std::exchange(latest[event.node], {}));
+    if (check::is_boot(event))
+      earlier[event.node].insert_all(std::exchange(latest[event.node], {}));
     if (const auto* const reply = sent<InitProducerReply>(event)) {
       named[{reply->producer, reply->epoch}] = reply->life;
     } else if (const auto* const produce = sent<Produce>(event)) {
@@ -150,11 +150,11 @@ struct Handovers {
   struct Member {
     Life life = 0;
     AssignmentNumber assignment = 0;
-    std::set<Partition> partitions{};
+    Set<Partition> partitions{};
     AssignmentNumber owed = 0;  // 0: none
     Time owed_since{};
   };
-  std::map<NodeId, Member> members{};
+  Map<NodeId, Member> members{};
 
   void observe(const Event& event) {
     if (const auto* const heartbeat = sent<Heartbeat>(event)) {
@@ -165,7 +165,7 @@ struct Handovers {
       Member& member = members[event.node];
       if (told->life != member.life || told->assignment <= member.assignment) return;
       member.assignment = told->assignment;
-      std::set<Partition> gone = std::exchange(member.partitions, {});
+      Set<Partition> gone = std::exchange(member.partitions, {});
       for (const Ownership& one : told->partitions) {
         member.partitions.insert(one.partition);
         gone.erase(one.partition);
@@ -183,8 +183,8 @@ struct EverybodyShowsSigns {
   const check::Calm& calm;
   const ToldStates& states;
   const Handovers& handovers;
-  std::map<NodeId, Time> latest{};
-  std::map<std::pair<NodeId, Partition>, Time> asked{};  // a leader by a follower
+  Map<NodeId, Time> latest{};
+  Map<std::pair<NodeId, Partition>, Time> asked{};  // a leader by a follower
 
   Reason observe(const Event& event) {
     Reason reason;

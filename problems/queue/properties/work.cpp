@@ -1,13 +1,12 @@
 // QU-S4, QU-S5, QU-S7, QU-S10, QU-L1 and QU-L2: what becomes of the records.
+#include "common/core/ordered.hpp"
 #include "problems/queue/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -23,7 +22,7 @@ struct NothingIsSkipped {
   const Roles& roles;
   const check::Calm& calm;
   const Logs& logs;
-  std::set<Number> done{};
+  Set<Number> done{};
 
   Reason observe(const Event& event) {
     if (const auto* const one = output_of<Processed>(event)) done.insert(one->record.number);
@@ -61,7 +60,7 @@ struct SomebodyWorks {
   const check::Calm& calm;
   const Logs& logs;
   const Progress& progress;
-  std::map<Partition, Offset> committed{};
+  Map<Partition, Offset> committed{};
 
   Reason observe(const Event& event) {
     if (const auto* const one = output_of<OffsetCommitted>(event)) {
@@ -99,8 +98,8 @@ struct SomebodyWorks {
 // --- QU-S5 ---
 
 struct EffectsHappenOnce {
-  std::map<Place, NodeId> done{};
-  std::map<Place, std::uint64_t> ids{};
+  Map<Place, NodeId> done{};
+  Map<Place, std::uint64_t> ids{};
   Reason other_id{};  // told at the end: an effect that happens twice is the better story
 
   Reason finish(const check::Ending& /*ending*/) const { return other_id; }
@@ -134,7 +133,7 @@ using Tenure = std::tuple<NodeId, Partition, Generation>;
 // The number of the latest assignment that has come to each consumer. With a higher one it may
 // begin anew at the offsets that this names.
 struct Assignments {
-  std::map<NodeId, AssignmentNumber> latest{};
+  Map<NodeId, AssignmentNumber> latest{};
 
   bool is_news(NodeId node, const HeartbeatReply& reply) {
     AssignmentNumber& known = latest[node];
@@ -146,11 +145,11 @@ struct Assignments {
 // that does again what is done.
 class Bookmarks {
  public:
-  Reason judge(const Event& event, const std::map<Partition, Offset>& committed) {
+  Reason judge(const Event& event, const Map<Partition, Offset>& committed) {
     if (const auto* const reply = delivered<HeartbeatReply>(event)) {
       note_assignment(event.node, *reply);
     } else if (check::is_crash(event)) {
-      std::erase_if(first_, [&](const auto& one) { return one.first.first == event.node; });
+      erase_if(first_, [&](const auto& one) { return one.first.first == event.node; });
     } else if (const auto* const fetch = sent<Fetch>(event)) {
       return judge_read(event.node, *fetch);
     } else if (const auto* const work = sent<Apply>(event)) {
@@ -168,7 +167,7 @@ class Bookmarks {
   struct Bookmark {
     Offset told = 0;
     Offset highest = 0;  // of its commits since the latest assignment
-    std::set<Offset> commits{};
+    Set<Offset> commits{};
   };
 
   void note_assignment(NodeId node, const HeartbeatReply& reply) {
@@ -210,16 +209,16 @@ class Bookmarks {
   }
 
   Assignments assignments_;
-  std::map<std::pair<NodeId, Partition>, Offset> first_;  // that it was told since its start
-  std::map<Tenure, Bookmark> all_;
+  Map<std::pair<NodeId, Partition>, Offset> first_;  // that it was told since its start
+  Map<Tenure, Bookmark> all_;
 };
 
 struct OffsetsSayWhatIsDone {
   const Roles& roles;
   const check::Calm& calm;
   const Progress& progress;
-  std::map<Partition, Offset> committed{};
-  std::map<Partition, Time> behind_since{};  // what is committed, behind what is finished
+  Map<Partition, Offset> committed{};
+  Map<Partition, Time> behind_since{};  // what is committed, behind what is finished
   Bookmarks bookmarks{};
 
   Reason observe(const Event& event) {
@@ -314,8 +313,8 @@ struct PoisonIsParked {
   };
   const Roles& roles;
   Assignments assignments{};
-  std::map<Place, std::uint32_t> heard{};  // by all owners
-  std::map<NodeId, std::map<std::pair<Place, Generation>, Attempts>> attempts{};
+  Map<Place, std::uint32_t> heard{};  // by all owners
+  Map<NodeId, Map<std::pair<Place, Generation>, Attempts>> attempts{};
 
   Reason observe(const Event& event) {
     if (const auto* const said = sent<Applied>(event); said && said->status == Status::failed) {

@@ -1,14 +1,13 @@
 // RF-L10 and RF-L11: the two ways to an election that disturbs nobody. A majority grants pre-votes,
 // or the leader hands over.
+#include "common/core/ordered.hpp"
 #include "problems/raft/properties/knowledge.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <vector>
 
@@ -20,17 +19,17 @@ namespace {
 struct PreVotesComeFirst {
   struct Memory {
     Term asked_for = 0;  // since it last stood or heard its leader
-    std::set<NodeId> granted_by;
+    Set<NodeId> granted_by;
     Term stood_in = 0;
     Term highest = 0;  // it can be in no later term
     Time voted_at{};
-    std::map<NodeId, PreVote> questions;  // the latest of each peer
+    Map<NodeId, PreVote> questions;  // the latest of each peer
   };
   const Electorate& electorate;
   const Players& players;
   const Standings& standings;
   const ShownLogs& logs;
-  std::map<NodeId, Memory> memory_of;
+  Map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
     Memory& memory = memory_of[event.node];
@@ -139,18 +138,18 @@ struct PreVotesComeFirst {
 
 // Only a TimeoutNow is judged: who sends none has ignored the operator, as it may.
 struct SuccessorsAreReady {
-  using Serials = std::map<NodeId, std::uint64_t>;  // of each client the highest
+  using Serials = Map<NodeId, std::uint64_t>;  // of each client the highest
   struct Leadership {
-    std::set<NodeId> chosen;
+    Set<NodeId> chosen;
     Serials asked_before;  // the operator's last request
     std::optional<Command> taken_since;
     Index sent_to = 0;
-    std::map<NodeId, Index> confirmed_by;
+    Map<NodeId, Index> confirmed_by;
   };
   const Players& players;
   const Standings& standings;
-  std::map<NodeId, Serials> asked_of;
-  std::map<NodeId, Leadership> leadership_of;
+  Map<NodeId, Serials> asked_of;
+  Map<NodeId, Leadership> leadership_of;
 
   Reason observe(const Event& event) {
     if (output_of<BecameLeader>(event) != nullptr) leadership_of[event.node] = {};

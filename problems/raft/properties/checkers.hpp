@@ -1,12 +1,12 @@
 // What several properties of Raft share. Included by their files only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/properties/checker_support.hpp"
 #include "problems/raft/harness/parts.hpp"
 #include "problems/raft/state_machine.hpp"
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <type_traits>
 #include <vector>
@@ -39,7 +39,7 @@ inline std::optional<Term> term_of(const AnyValue& message) {
 
 // The highest term that each server is known to have been in.
 struct TermsSeen {
-  std::map<NodeId, Term> terms;
+  Map<NodeId, Term> terms;
 
   void observe(const Event& event) {
     if (event.message == nullptr) return;

@@ -1,15 +1,14 @@
 // RF-S11, RF-S12, RF-S15, RF-S16 and RF-S19: who may be elected by whom, and what each message must
 // say. Each looks at one server and what it was told, so a mistake shows at once, in any run, and
 // not only when it has done harm.
+#include "common/core/ordered.hpp"
 #include "problems/raft/properties/knowledge.hpp"
 
 #include <fmt/format.h>
 
 #include <array>
 #include <cstddef>
-#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -20,12 +19,12 @@ namespace {
 
 struct ElectedByAMajority {
   struct Memory {
-    std::map<Term, std::set<NodeId>> voters;  // that it has heard in this life
+    Map<Term, Set<NodeId>> voters;  // that it has heard in this life
     std::optional<Term> won;
   };
   const Electorate& electorate;
   const Players& players;
-  std::map<NodeId, Memory> memory_of;
+  Map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
     if (is_crash(event)) memory_of.erase(event.node);
@@ -61,7 +60,7 @@ struct ElectedByAMajority {
 // The latest request for a vote, by who is asked and who asks.
 struct VoteRequests {
   static constexpr std::array heeds{EventKind::deliver};
-  std::map<std::pair<NodeId, NodeId>, RequestVote> latest;
+  Map<std::pair<NodeId, NodeId>, RequestVote> latest;
 
   void observe(const Event& event) {
     if (const auto* const request = message_of<RequestVote>(event)) {
@@ -78,7 +77,7 @@ struct BetterLogsWin {
   const ShownLogs& logs;
   const VoteRequests& requests;
   const Players& players;
-  std::set<std::pair<NodeId, Term>> leaderships;  // with entries that nobody may have seen
+  Set<std::pair<NodeId, Term>> leaderships;  // with entries that nobody may have seen
 
   Reason observe(const Event& event) {
     if (const auto* const elected = output_of<BecameLeader>(event)) {
@@ -126,16 +125,16 @@ struct BetterLogsWin {
 
 struct AnswersAreTrue {
   struct Memory {
-    std::map<Term, std::set<NodeId>> votes;     // by its answers, requests and records
-    std::set<std::pair<Term, NodeId>> suitors;  // who has stood or led, as far as it has heard
-    std::optional<Term> term_of_input;          // of the message that it handles
-    std::map<NodeId, Term> pre_asked_by;
+    Map<Term, Set<NodeId>> votes;          // by its answers, requests and records
+    Set<std::pair<Term, NodeId>> suitors;  // who has stood or led, as far as it has heard
+    std::optional<Term> term_of_input;     // of the message that it handles
+    Map<NodeId, Term> pre_asked_by;
     std::optional<Time> leader_heard_at;
   };
   const ShownLogs& logs;
   const VoteRequests& requests;
   const Players& players;
-  std::map<NodeId, Memory> memory_of;
+  Map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
     Memory& memory = memory_of[event.node];
@@ -196,7 +195,7 @@ struct AnswersAreTrue {
       return fmt::format("{} was asked by {} in term {} and answers in term {}", event.node,
                          event.peer, request->term, reply.term);
     }
-    const std::set<NodeId>& votes = memory.votes[request->term];
+    const Set<NodeId>& votes = memory.votes[request->term];
     const bool has_voted = votes.size() > votes.count(event.peer);
     const bool is_better_itself =
         is_better(logs.of(event.node).best, {request->last_log_term, request->last_log_index});
@@ -248,8 +247,8 @@ struct ConfirmationsAreTrue {
 // --- RF-S16 ---
 
 struct TermsNeverFall {
-  std::map<NodeId, ShownLog> written;
-  std::map<NodeId, Term> applied;
+  Map<NodeId, ShownLog> written;
+  Map<NodeId, Term> applied;
 
   Reason observe(const Event& event) {
     // What is back after a power loss is not known: begin anew.

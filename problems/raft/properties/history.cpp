@@ -2,13 +2,13 @@
 #include "problems/raft/properties/checkers.hpp"
 
 #include "common/core/hash.hpp"
+#include "common/core/ordered.hpp"
 #include "common/history/linearizability/linearizability.hpp"
 #include "common/history/linearizability/unexplained_answer.hpp"
 
 #include <fmt/format.h>
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -103,8 +103,8 @@ struct ClientsSeeOneMachine {
     std::string key;
     std::size_t place = 0;
   };
-  std::map<std::string, KeyHistory> history_of;
-  std::map<NodeId, Outstanding> outstanding;
+  Map<std::string, KeyHistory> history_of;
+  Map<NodeId, Outstanding> outstanding;
   history::Moment now = 0;
 
   Reason observe(const Event& event) {

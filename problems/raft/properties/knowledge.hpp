@@ -2,6 +2,7 @@
 // itself; its term, and whom it follows. Included by the files of properties only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "problems/raft/properties/checkers.hpp"
 
 #include "problems/raft/rules.hpp"
@@ -9,9 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -23,7 +22,7 @@ inline bool is_better(const LogEnd& left, const LogEnd& right) {
 
 // All servers of the cluster, dead or alive.
 struct Electorate {
-  std::set<NodeId> servers;
+  Set<NodeId> servers;
 
   void observe(const Event& event) {
     if (event.kind == EventKind::start && node_letter(event.node) == 'n') {
@@ -37,7 +36,7 @@ struct Electorate {
 // have other timers, and need not earn what they say.
 struct Players {
   static constexpr std::array heeds{EventKind::timer, EventKind::fault};
-  std::set<NodeId> servers{node_id('n', 1)};
+  Set<NodeId> servers{node_id('n', 1)};
   bool keep_time = true;  // none has crashed, paused or had its clock changed
 
   void observe(const Event& event) {
@@ -69,7 +68,7 @@ struct Standings {
     std::optional<Time> led_at;    // when a leader's append last came or left, in whichever term
     Term told_in = 0;              // the last term whose leader has sent it TimeoutNow
   };
-  std::map<NodeId, Standing> standing_of;
+  Map<NodeId, Standing> standing_of;
 
   void observe(const Event& event) {
     if (is_crash(event)) standing_of.erase(event.node);
@@ -131,7 +130,7 @@ struct Appends {
     std::vector<AppendEntries> open;  // oldest first
     std::optional<AppendEntries> answered;
   };
-  std::map<NodeId, std::map<NodeId, Link>> links_of;  // by receiver and sender
+  Map<NodeId, Map<NodeId, Link>> links_of;  // by receiver and sender
 
   void observe(const Event& event) {
     if (is_crash(event)) links_of.erase(event.node);
@@ -164,7 +163,7 @@ struct Appends {
 
 // Entries that a log has, as far as they show: index and term.
 struct ShownLog {
-  std::map<Index, Term> entries;
+  Map<Index, Term> entries;
 
   // One log that agrees up to `prev_log_index` and goes on with these: what conflicts is gone.
   void take(const AppendEntries& append) {
@@ -205,8 +204,8 @@ struct ShownLogs {
   struct Shown {
     ShownLog confirmed;
     ShownLog led;
-    std::set<std::pair<Index, Term>> had;  // it has had these entries, or may have
-    LogEnd best;                           // of those
+    Set<std::pair<Index, Term>> had;  // it has had these entries, or may have
+    LogEnd best;                      // of those
 
     LogEnd least() const {
       return is_better(led.end(), confirmed.end()) ? led.end() : confirmed.end();
@@ -224,7 +223,7 @@ struct ShownLogs {
     }
   };
   const Appends& appends;
-  std::map<NodeId, Shown> shown_by;
+  Map<NodeId, Shown> shown_by;
 
   // A crash may come between the deletion that an append asks for and its answer.
   void observe_before(const Event& event) {

@@ -2,14 +2,13 @@
 #include "problems/raft/properties/knowledge.hpp"
 
 #include "common/core/numbers.hpp"
+#include "common/core/ordered.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -27,7 +26,7 @@ struct Contact {
     Time since{};
     Time last{};
   };
-  std::map<NodeId, Followed> followers;
+  Map<NodeId, Followed> followers;
 
   static constexpr Duration gap_max = 70ms;
   static constexpr Duration steady_after = 1s;
@@ -50,7 +49,7 @@ struct Contact {
 struct HastyClocks {
   static constexpr std::array heeds{EventKind::fault};
   static constexpr double percent_max = 200;
-  std::set<NodeId> servers;
+  Set<NodeId> servers;
 
   // "the clock of n1 now runs at 500%"
   void observe(const Event& event) {
@@ -80,9 +79,9 @@ struct LeaderIsNotDeposed {
   Contact hear_it;
   Contact heard_by_it;
   Time last_append{};
-  bool may_go = false;             // it has heard of a later term
-  bool hands_over = false;         // so it may grant a pre-vote
-  std::set<NodeId> told_to_stand;  // by a leader that hands over
+  bool may_go = false;        // it has heard of a later term
+  bool hands_over = false;    // so it may grant a pre-vote
+  Set<NodeId> told_to_stand;  // by a leader that hands over
   std::optional<Disruption> challenge;
   std::optional<Disruption> resignation;
 
@@ -166,12 +165,12 @@ struct DeafLeadersStepDown {
   struct Leadership {
     Term term = 0;
     Time answered_at{};  // when a majority had answered it since the time before
-    std::set<NodeId> answered_by;
+    Set<NodeId> answered_by;
   };
   const Calm& calm;
   const Electorate& electorate;
   const Standings& standings;
-  std::map<NodeId, Leadership> leadership_of;
+  Map<NodeId, Leadership> leadership_of;
 
   Reason observe(const Event& event) {
     if (is_crash(event)) leadership_of.erase(event.node);

@@ -4,15 +4,14 @@
 // Time limits are generous and virtual: T is the shortest election timeout, and a correct Raft
 // with messages of up to T/10 needs more than 10 T for an election in a few of 10,000 cases, more
 // than 20 T in none of 200,000. Limits run only while a majority can work together.
+#include "common/core/ordered.hpp"
 #include "problems/raft/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -42,13 +41,13 @@ bool is_alone(const Calm& calm) {
 struct SomebodyLeads {
   const Calm& calm;
   Time last_seen{};
-  std::map<Term, std::set<NodeId>> accepted_in;
+  Map<Term, Set<NodeId>> accepted_in;
 
   Reason observe(const Event& event) {
     if (event.kind == EventKind::fault) accepted_in.clear();
     const auto* const reply = message_of<AppendEntriesReply>(event);
     if (reply != nullptr && event.kind == EventKind::deliver && reply->success) {
-      std::set<NodeId>& followers = accepted_in[reply->term];
+      Set<NodeId>& followers = accepted_in[reply->term];
       followers.insert(event.peer);
       if (followers.size() + 1 >= quorum(calm)) {
         last_seen = event.time;
@@ -90,7 +89,7 @@ struct CommandsAreAnswered {
     std::uint64_t serial = 0;
   };
   const Calm& calm;
-  std::map<NodeId, Asked> outstanding;
+  Map<NodeId, Asked> outstanding;
 
   Reason observe(const Event& event) {
     if (const auto* const invoked = output_of<Invoked>(event)) {
@@ -128,7 +127,7 @@ struct CommandsAreAnswered {
 
 struct FollowersCatchUp {
   const Calm& calm;
-  std::map<NodeId, std::vector<Time>> applied_at;  // of index 1, 2, ... in this life
+  Map<NodeId, std::vector<Time>> applied_at;  // of index 1, 2, ... in this life
 
   Reason observe(const Event& event) {
     // Whoever crashes no longer knows what is committed; without a no-op nobody may for a while.
@@ -179,7 +178,7 @@ struct LeadersChange {
 };
 
 struct FollowersAreRepaired {
-  std::set<NodeId> refused;
+  Set<NodeId> refused;
 
   Reason observe(const Event& event) {
     const auto* const reply = message_of<AppendEntriesReply>(event);
@@ -191,13 +190,13 @@ struct FollowersAreRepaired {
 };
 
 struct RetriesReachTheLog {
-  std::map<std::pair<NodeId, std::uint64_t>, Index> logged;
+  Map<std::pair<NodeId, std::uint64_t>, Index> logged;
 
   Reason observe(const Event& event) {
     const auto* const applied = output_of<Applied>(event);
     if (applied == nullptr || applied->command.operation == Operation::noop) return std::nullopt;
-    const auto [known, is_first] =
-        logged.emplace(std::pair{applied->command.client, applied->command.serial}, applied->index);
+    const auto [known, is_first] = logged.try_emplace(
+        std::pair{applied->command.client, applied->command.serial}, applied->index);
     if (is_first || known->second == applied->index) return std::nullopt;
     return fmt::format("command {} of {} stands at index {} and at {}", applied->command.serial,
                        applied->command.client, known->second, applied->index);

@@ -1,5 +1,6 @@
 // RF-S13, RF-S14, RF-S17, RF-S18 and RF-S20: what a leader may count, what must be on a disk before
 // a message leaves, and what a client may be told.
+#include "common/core/ordered.hpp"
 #include "problems/raft/properties/knowledge.hpp"
 
 #include <fmt/format.h>
@@ -9,9 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -34,8 +33,8 @@ struct Counting {
   bool leads = false;
   Term term = 0;     // in which it leads
   Term sent_in = 0;  // its first append may leave before it says that it leads
-  std::map<Index, Term> sent;
-  std::map<NodeId, Index> confirmed_by;
+  Map<Index, Term> sent;
+  Map<NodeId, Index> confirmed_by;
 
   void observe(const Event& event) {
     if (is_crash(event)) *this = {};
@@ -102,7 +101,7 @@ struct Counting {
 
 struct LeadersCountCopies {
   const Electorate& electorate;
-  std::map<NodeId, Counting> counting_of;
+  Map<NodeId, Counting> counting_of;
 
   Reason observe(const Event& event) {
     Counting& counting = counting_of[event.node];
@@ -126,7 +125,7 @@ struct LeadersCountCopies {
 
 struct LeadersCommitTheirOwn {
   const Electorate& electorate;
-  std::map<NodeId, Counting> counting_of;
+  Map<NodeId, Counting> counting_of;
 
   Reason observe(const Event& event) {
     Counting& counting = counting_of[event.node];
@@ -155,9 +154,9 @@ struct LeadersCommitTheirOwn {
 struct DiskComesFirst {
   struct Disk {
     std::vector<RaftProtocol::Record> pending;
-    std::set<std::pair<Term, NodeId>> votes;
+    Set<std::pair<Term, NodeId>> votes;
     Term term = 0;
-    std::set<std::pair<Index, Term>> entries;
+    Set<std::pair<Index, Term>> entries;
 
     void sync() {
       for (const auto& record : pending) {
@@ -187,7 +186,7 @@ struct DiskComesFirst {
   };
   const Electorate& electorate;
   const Appends& appends;
-  std::map<NodeId, Memory> memory_of;
+  Map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
     Memory& memory = memory_of[event.node];
@@ -257,7 +256,7 @@ struct DiskComesFirst {
 
 // What a server applied for each client: the last serial and what came of it.
 struct AppliedFor {
-  std::map<std::pair<NodeId, NodeId>, Applied> last;  // server and client
+  Map<std::pair<NodeId, NodeId>, Applied> last;  // server and client
 
   void observe(const Event& event) {
     const auto* const applied = output_of<Applied>(event);
@@ -283,19 +282,19 @@ struct ReadsAreConfirmed {
   struct Read {
     std::int64_t asked_at = 0;
     Command command;
-    std::set<Result> values;  // that its key has had since, as far as a leader knew all before
+    Set<Result> values;  // that its key has had since, as far as a leader knew all before
   };
   struct Memory {
     StateMachine machine;
-    std::map<NodeId, Heard> latest;  // answers of followers
-    std::map<NodeId, Read> reads;    // of clients
-    std::optional<Term> led;         // the latest term in which it leads
-    Term applied_term = 0;           // of the latest entry that it applied
+    Map<NodeId, Heard> latest;  // answers of followers
+    Map<NodeId, Read> reads;    // of clients
+    std::optional<Term> led;    // the latest term in which it leads
+    Term applied_term = 0;      // of the latest entry that it applied
   };
   const Electorate& electorate;
   const AppliedFor& applied_for;
-  std::map<NodeId, Memory> memory_of;
-  std::map<const AnyValue*, std::int64_t> left_at;  // a message arrives at the address it left with
+  Map<NodeId, Memory> memory_of;
+  Map<const AnyValue*, std::int64_t> left_at;  // a message arrives at the address it left with
   std::int64_t moments = 0;
 
   Reason observe(const Event& event) {
@@ -379,7 +378,7 @@ struct ReadsAreConfirmed {
 
 struct AnswersWereApplied {
   const AppliedFor& applied_for;
-  std::map<std::pair<NodeId, NodeId>, std::set<std::uint64_t>> reads;  // server and client
+  Map<std::pair<NodeId, NodeId>, Set<std::uint64_t>> reads;  // server and client
 
   Reason observe(const Event& event) {
     const auto* const request = message_of<ClientRequest>(event);

@@ -4,6 +4,7 @@
 // elections.cpp and promises.cpp have RF-S11 to RF-S20, liveness.cpp RF-L1 to RF-L3 and the
 // sometimes-properties, leadership.cpp RF-L4 to RF-L6, timing.cpp RF-L7 to RF-L9, candidacy.cpp
 // RF-L10 and RF-L11.
+#include "common/core/ordered.hpp"
 #include "problems/raft/harness/parts.hpp"
 
 #include "problems/raft/properties/checkers.hpp"
@@ -11,9 +12,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,12 +23,12 @@ namespace {
 // --- RF-S1 ---
 
 struct OneLeaderPerTerm {
-  std::map<Term, NodeId> leader_of;
+  Map<Term, NodeId> leader_of;
 
   Reason observe(const Event& event) {
     const auto* const elected = output_of<BecameLeader>(event);
     if (elected == nullptr) return std::nullopt;
-    const auto [known, is_first] = leader_of.emplace(elected->term, event.node);
+    const auto [known, is_first] = leader_of.try_emplace(elected->term, event.node);
     if (is_first || known->second == event.node) return std::nullopt;
     return fmt::format("{} and {} both became leader of term {}", known->second, event.node,
                        elected->term);
@@ -41,9 +40,9 @@ struct OneLeaderPerTerm {
 struct LeaderAppendsOnly {
   struct Sent {
     Term term = 0;
-    std::map<Index, Term> entries;
+    Map<Index, Term> entries;
   };
-  std::map<NodeId, Sent> sent_by;
+  Map<NodeId, Sent> sent_by;
 
   Reason observe(const Event& event) {
     const auto* const append = message_of<AppendEntries>(event);
@@ -52,7 +51,7 @@ struct LeaderAppendsOnly {
     if (sent.term != append->term) sent = {append->term, {}};
     Index index = append->prev_log_index;
     for (const Entry& entry : append->entries) {
-      const auto [known, is_first] = sent.entries.emplace(++index, entry.term);
+      const auto [known, is_first] = sent.entries.try_emplace(++index, entry.term);
       if (is_first || known->second == entry.term) continue;
       return fmt::format("in term {} {} first sent index {} with an entry of term {}, now of {}",
                          append->term, event.node, index, known->second, entry.term);
@@ -68,7 +67,7 @@ struct LogsMatch {
     Command command;
     Term term_before = 0;
   };
-  std::map<std::pair<Index, Term>, Known> known_entries;
+  Map<std::pair<Index, Term>, Known> known_entries;
 
   Reason observe(const Event& event) {
     if (const auto* const applied = output_of<Applied>(event)) return judge(*applied);
@@ -115,7 +114,7 @@ struct LeadersAreComplete {
     Term by_term = 0;  // it was committed in this term or before
   };
   const TermsSeen& terms;
-  std::map<Index, Committed> committed;
+  Map<Index, Committed> committed;
 
   Reason observe(const Event& event) {
     if (const auto* const applied = output_of<Applied>(event)) {
@@ -158,9 +157,9 @@ std::string command_words(const Command& command) {
 }
 
 struct StateMachinesAgree {
-  std::map<Index, Entry> applied_at;
-  std::map<NodeId, Index> last_applied;
-  std::set<NodeId> may_begin_again;
+  Map<Index, Entry> applied_at;
+  Map<NodeId, Index> last_applied;
+  Set<NodeId> may_begin_again;
 
   Reason observe(const Event& event) {
     if (is_crash(event)) may_begin_again.insert(event.node);
@@ -173,7 +172,7 @@ struct StateMachinesAgree {
     }
     last = applied->index;
     const Entry entry{applied->term, applied->command};
-    const auto [known, is_first] = applied_at.emplace(applied->index, entry);
+    const auto [known, is_first] = applied_at.try_emplace(applied->index, entry);
     if (is_first || known->second == entry) return std::nullopt;
     return fmt::format(
         "{} applied {} (term {}) at index {}; another server applied {} (term {}) there",
@@ -186,12 +185,12 @@ struct StateMachinesAgree {
 
 struct TermsAndVotesAreMonotonic {
   struct Memory {
-    Term sent = 0;                    // the highest term in its messages
-    Term told = 0;                    // the highest term that reached it since its last crash
-    std::map<Term, NodeId> vote_of;   // itself, once it stands
-    std::map<NodeId, Term> asked_by;  // the term of the last request of each peer
+    Term sent = 0;               // the highest term in its messages
+    Term told = 0;               // the highest term that reached it since its last crash
+    Map<Term, NodeId> vote_of;   // itself, once it stands
+    Map<NodeId, Term> asked_by;  // the term of the last request of each peer
   };
-  std::map<NodeId, Memory> memory_of;
+  Map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
     Memory& memory = memory_of[event.node];
@@ -233,7 +232,7 @@ struct TermsAndVotesAreMonotonic {
     const bool stands = message_of<RequestVote>(event) != nullptr;
     if (!stands && (vote == nullptr || !vote->granted)) return std::nullopt;
     const NodeId candidate = stands ? event.node : event.peer;
-    const auto [known, is_first] = memory.vote_of.emplace(term, candidate);
+    const auto [known, is_first] = memory.vote_of.try_emplace(term, candidate);
     if (is_first || known->second == candidate) return std::nullopt;
     return fmt::format("{} voted for {} and for {} in term {}", event.node, known->second,
                        candidate, term);
@@ -260,11 +259,11 @@ struct PromisesSurvive {
   struct Memory {
     int crashes = 0;
     Sent sent;
-    std::map<Term, Vote> votes;      // its own for itself included, once it asks for others
-    std::map<Index, Stored> stored;  // entries whose receipt it confirmed
-    std::map<NodeId, AppendEntries> asked_by;
+    Map<Term, Vote> votes;      // its own for itself included, once it asks for others
+    Map<Index, Stored> stored;  // entries whose receipt it confirmed
+    Map<NodeId, AppendEntries> asked_by;
   };
-  std::map<NodeId, Memory> memory_of;
+  Map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
     if (event.message == nullptr && !is_crash(event)) return std::nullopt;
@@ -306,7 +305,7 @@ struct PromisesSurvive {
   }
 
   static Reason judge_vote(Memory& memory, NodeId voter, Term term, NodeId candidate) {
-    const auto [known, is_first] = memory.votes.emplace(term, Vote{candidate, memory.crashes});
+    const auto [known, is_first] = memory.votes.try_emplace(term, Vote{candidate, memory.crashes});
     const bool broken =
         !is_first && known->second.candidate != candidate && known->second.crashes < memory.crashes;
     if (!broken) return std::nullopt;
@@ -343,7 +342,7 @@ struct PromisesSurvive {
 
 // Replays what each server applied on a state machine that executes every serial once.
 struct EachSerialCountsOnce {
-  std::map<NodeId, StateMachine> machine_of;
+  Map<NodeId, StateMachine> machine_of;
 
   Reason observe(const Event& event) {
     if (is_crash(event)) machine_of.erase(event.node);
@@ -370,12 +369,12 @@ struct FollowersApplyWhatIsVerified {
     Index committed = 0;  // ... and said that this much is committed
   };
   struct Memory {
-    std::map<Term, Leadership> told;
+    Map<Term, Leadership> told;
     Term latest_term = 0;      // of the latest AppendEntries ...
     Leadership before_latest;  // ... and what was known before it
     std::optional<Term> last_led;
   };
-  std::map<NodeId, Memory> memory_of;
+  Map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
     if (const auto* const elected = output_of<BecameLeader>(event)) {

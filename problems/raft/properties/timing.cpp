@@ -1,13 +1,13 @@
 // RF-L7 to RF-L9: when a server stands for election, and whom it owes an answer. A cluster hides
 // these mistakes, since somebody asks again; each only costs time. Times are judged until a server
 // crashes, pauses or has its clock changed.
+#include "common/core/ordered.hpp"
 #include "problems/raft/properties/knowledge.hpp"
 
 #include <fmt/format.h>
 
 #include <chrono>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,7 +39,7 @@ struct ElectionTimersAreKept {
   };
   const Players& players;
   const Standings& standings;
-  std::map<NodeId, Memory> memory_of;
+  Map<NodeId, Memory> memory_of;
 
   Reason observe(const Event& event) {
     if (!players.keep_time) return std::nullopt;
@@ -127,8 +127,12 @@ struct Debts {
     Time since{};
     std::string complaint;
   };
-  std::map<Key, Debt> open;
+  Map<Key, Debt> open;
 
+  // An open debt with the same key is kept.
+  void owe(const Key& key, Time now, std::string complaint) {
+    open.try_emplace(key, Debt{now, std::move(complaint)});
+  }
   Reason overdue(Time now) const {
     for (const auto& [key, debt] : open) {
       if (now - debt.since > patience) return debt.complaint;
@@ -164,10 +168,9 @@ struct RequestsAreAnswered {
   Duration waits_for() const { return debts.waits_for(); }
 
   void owe(const Event& event, std::string_view type, Term term) {
-    debts.open.insert(
-        {{event.node, event.peer},
-         {event.time, fmt::format("{} does not answer the {} of term {} that came from {} at {}ms",
-                                  event.node, type, term, event.peer, event.time / 1ms)}});
+    debts.owe({event.node, event.peer}, event.time,
+              fmt::format("{} does not answer the {} of term {} that came from {} at {}ms",
+                          event.node, type, term, event.peer, event.time / 1ms));
   }
 };
 
@@ -176,9 +179,9 @@ struct ClientsAreTold {
   const Players& players;
   const Standings& standings;
   Debts<Asked> debts;
-  std::map<NodeId, std::uint64_t> waits_with;  // the serial for which nobody has said "ok"
-  std::map<NodeId, NodeId> handles;            // the client whose request a server has in hand
-  bool has_operator = false;                   // then a successor may be named
+  Map<NodeId, std::uint64_t> waits_with;  // the serial for which nobody has said "ok"
+  Map<NodeId, NodeId> handles;            // the client whose request a server has in hand
+  bool has_operator = false;              // then a successor may be named
 
   Reason observe(const Event& event) {
     if (const auto* const invoked = output_of<Invoked>(event)) {
@@ -218,11 +221,9 @@ struct ClientsAreTold {
     const auto waiting = waits_with.find(command.client);
     const bool is_awaited = waiting != waits_with.end() && waiting->second == command.serial;
     if (!is_awaited || command.operation == Operation::noop) return;
-    debts.open.insert(
-        {{command.client, command.serial},
-         {event.time,
-          fmt::format("{} {} command {} of {} at {}ms, and tells it nothing", event.node, what,
-                      command.serial, command.client, event.time / 1ms)}});
+    debts.owe({command.client, command.serial}, event.time,
+              fmt::format("{} {} command {} of {} at {}ms, and tells it nothing", event.node, what,
+                          command.serial, command.client, event.time / 1ms));
   }
 
   Reason judge_hint(const Event& event, const std::optional<NodeId>& named) const {

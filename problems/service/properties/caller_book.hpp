@@ -3,11 +3,11 @@
 // caller can have counted: a caller is accused only of what is wrong with both.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "problems/service/properties/sight.hpp"
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <vector>
 
@@ -56,12 +56,12 @@ struct Health {
 };
 
 struct CallerBook : Sight {
-  std::map<RequestNumber, Request> requests;
+  Map<RequestNumber, Request> requests;
   std::vector<Request*> open_requests;  // among them; no search copies this book
   std::vector<Attempt> attempts;
   std::vector<std::size_t> under_way;  // the one whose time is over first is the first
   std::vector<std::size_t> uncounted;  // no Attempted was emitted for them
-  std::map<NodeId, Health> healths;
+  Map<NodeId, Health> healths;
   std::uint32_t quiet_calls = 0;  // in a row: the same list, no failure, one call at a time
   std::int64_t budget_least = 0;
   std::int64_t budget_most = 0;

@@ -1,4 +1,5 @@
 // SV-S6, SV-S7 and SV-S15: how long a caller waits, and what its answers mean.
+#include "common/core/ordered.hpp"
 #include "problems/service/properties/caller_book.hpp"
 
 #include <fmt/format.h>
@@ -7,9 +8,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -122,10 +121,10 @@ struct NobodyPaysTwice {
   struct Charge {
     std::string key;  // the user's own
     std::uint32_t taken = 0;
-    std::set<std::string> arrivals;
+    Set<std::string> arrivals;
     bool is_doubled = false;  // by the network: without keys no caller can help that
   };
-  std::map<RequestNumber, Charge> charges;
+  Map<RequestNumber, Charge> charges;
   bool knows_keys = true;
 
   Reason observe(const Event& event) {

@@ -2,10 +2,10 @@
 // life of one node under test, from the events at that node.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/properties/checker_support.hpp"
 #include "problems/service/harness/parts.hpp"
 
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -62,7 +62,7 @@ struct Pace {
 //   void enter(const Event&)   after it
 template <typename Book>
 struct Books {
-  std::map<NodeId, Book> all;
+  Map<NodeId, Book> all;
   Book* current = nullptr;  // open for the event that is being judged
 
   void observe_before(const Event& event) { current = open(event); }

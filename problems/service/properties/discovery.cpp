@@ -1,11 +1,11 @@
 // SV-S4 and SV-S12: how old a caller's knowledge may be.
+#include "common/core/ordered.hpp"
 #include "problems/service/properties/caller_book.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <vector>
 
@@ -119,7 +119,7 @@ Reason judge_hanging(const CallerBook& book, const Event& event) {
 struct TheDeadAreNotCalled {
   const check::Calm& calm;
   const Books<CallerBook>& callers;
-  std::map<NodeId, Time> renewed_at;  // by address
+  Map<NodeId, Time> renewed_at;  // by address
   Time news_lost_at{};
 
   Reason observe_before(const Event& event) {

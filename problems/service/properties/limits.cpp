@@ -1,4 +1,5 @@
 // SV-S8, SV-S9 and SV-Q1: what keeps an overload from growing, and lets people see it.
+#include "common/core/ordered.hpp"
 #include "problems/service/properties/caller_book.hpp"
 #include "problems/service/rules.hpp"
 
@@ -8,9 +9,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -138,7 +137,7 @@ struct RetriesAreSpread {
   // Chance that is used after a refusal only, or after a time-out only.
   Reason find_fixed_pause() const {
     constexpr std::size_t enough = 25;
-    std::map<std::pair<bool, Duration>, std::vector<Duration>> lengths;
+    Map<std::pair<bool, Duration>, std::vector<Duration>> lengths;
     for (const Pause& one : pauses) lengths[{one.follows_refusal, one.limit}].push_back(one.length);
     for (const auto& [kind, all] : lengths) {
       const bool is_fixed = std::count(all.begin(), all.end(), all.front()) == std::ssize(all);
@@ -181,7 +180,7 @@ Reason judge_counting(const CallerBook& book, const Event& event) {
 
 struct EveryAttemptIsCounted {
   const Books<CallerBook>& callers;
-  std::set<std::string> series;  // of n1, which stands for all
+  Set<std::string> series;  // of n1, which stands for all
 
   Reason observe_before(const Event& event) {
     constexpr std::size_t series_most = 10;

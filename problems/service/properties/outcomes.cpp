@@ -1,11 +1,11 @@
 // SV-L2 and SV-L3: what users notice; and the witnesses of callers.
+#include "common/core/ordered.hpp"
 #include "problems/service/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace dsys::service {
@@ -20,7 +20,7 @@ const CallReply* heard_by_user(const Event& event) {
 // Judges the requests that come from two seconds after the last trouble on.
 struct ItRecovers {
   const check::Calm& calm;
-  std::set<NodeId> ill;
+  Set<NodeId> ill;
   Time well_since{};
   RequestNumber first = 0;  // of those that count
   int asked = 0;

@@ -2,10 +2,10 @@
 // has said of each revision. Where the exercise leaves a choice, the book keeps both ways open.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "problems/service/properties/checkers.hpp"
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -20,7 +20,7 @@ struct Member {
   NodeId address{};
   bool is_sure = true;  // else it may be in the list or not
 };
-using Snapshot = std::map<InstanceId, Member>;
+using Snapshot = Map<InstanceId, Member>;
 
 // The list after these changes.
 Snapshot changed(Snapshot list, const Changes& changes);
@@ -41,15 +41,15 @@ struct RegistryBook {
     Time renewed{};
     bool has_left = false;  // it has deregistered
   };
-  std::map<InstanceId, Entry> entries;  // of this life
-  InstanceId changing;                  // what is being handled may take it in or out
-  std::uint64_t changes = 0;            // at most, but for leases that are over now
+  Map<InstanceId, Entry> entries;  // of this life
+  InstanceId changing;             // what is being handled may take it in or out
+  std::uint64_t changes = 0;       // at most, but for leases that are over now
 
   struct Told {
     Snapshot list;
     std::optional<std::uint64_t> changes;  // at least so many were before it; none: a former life
   };
-  std::map<std::pair<std::string, Revision>, Told> told;  // by service
+  Map<std::pair<std::string, Revision>, Told> told;  // by service
 
   // What is being handled, until it is answered.
   NodeId asker{};

@@ -1,5 +1,7 @@
 #include "problems/service/properties/sight.hpp"
 
+#include "common/core/ordered.hpp"
+
 #include <utility>
 
 namespace dsys::service {
@@ -50,16 +52,16 @@ void Sight::take(Revision newer, Time now) {
   owed = Question::watch;
 }
 
-std::set<NodeId> Sight::missed(Time now) const {
-  std::set<NodeId> addresses;
+Set<NodeId> Sight::missed(Time now) const {
+  Set<NodeId> addresses;
   for (const auto& [address, time] : changed_at) {
     if (!listed.contains(address) && now - time < config.grace) addresses.insert(address);
   }
   return addresses;
 }
 
-std::set<NodeId> Sight::doubted(Time now) const {
-  std::set<NodeId> addresses = missed(now);
+Set<NodeId> Sight::doubted(Time now) const {
+  Set<NodeId> addresses = missed(now);
   if (addresses.size() <= listed.size()) addresses.clear();
   return addresses;
 }

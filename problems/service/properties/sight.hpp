@@ -2,11 +2,10 @@
 // what it has asked last, and it names what else it has taken by watching from there.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "problems/service/properties/registry_book.hpp"
 
 #include <cstdint>
-#include <map>
-#include <set>
 
 namespace dsys::service {
 
@@ -15,11 +14,11 @@ struct Sight {
   ServiceConfig config;
   Pace pace;
 
-  std::map<Revision, Snapshot> heard;  // all lists that it may have taken
-  Revision revision = 0;               // the one that it has
+  Map<Revision, Snapshot> heard;  // all lists that it may have taken
+  Revision revision = 0;          // the one that it has
   Time taken_at{};
-  std::set<NodeId> listed;
-  std::map<NodeId, Time> changed_at;  // the ids at an address; of one that is not listed: it left
+  Set<NodeId> listed;
+  Map<NodeId, Time> changed_at;  // the ids at an address; of one that is not listed: it left
 
   enum class Question : std::uint8_t { none, lookup, watch };
   Question asked{};
@@ -37,9 +36,9 @@ struct Sight {
   void open(const Event& event);
   void enter(const Event& event);
 
-  std::set<NodeId> missed(Time now) const;
+  Set<NodeId> missed(Time now) const;
   // Those that have left the list and are to be called all the same.
-  std::set<NodeId> doubted(Time now) const;
+  Set<NodeId> doubted(Time now) const;
 
   void take(Revision newer, Time now);
 };

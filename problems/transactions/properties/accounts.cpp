@@ -1,4 +1,5 @@
 // TX-S8, TX-S9 and TX-S11 to TX-S14: what happens to the accounts, and what clients are told of it.
+#include "common/core/ordered.hpp"
 #include "problems/transactions/bank.hpp"
 #include "problems/transactions/properties/checkers.hpp"
 
@@ -6,9 +7,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -55,7 +54,7 @@ struct BalancesAddUp {
     if (vote == nullptr) return std::nullopt;
     const Piece piece{vote->transaction, event.node};
     if (promises.committed.contains(piece)) return std::nullopt;  // it says so again
-    std::map<std::string, Amount> told;
+    Map<std::string, Amount> told;
     for (const Balance& one : vote->balances) {
       if (one.participant == event.node) told[one.account] = one.amount;
     }
@@ -77,7 +76,7 @@ struct BalancesAddUp {
 // --- TX-S11 ---
 
 struct PreparesAreWhatWasAsked {
-  std::map<TransactionId, std::vector<Change>> asked;
+  Map<TransactionId, std::vector<Change>> asked;
 
   Reason observe(const Event& event) {
     const auto* const request = message_of<TransferRequest>(event);
@@ -87,13 +86,13 @@ struct PreparesAreWhatWasAsked {
     const auto* const prepare = check::sent<Prepare>(event);
     if (prepare == nullptr) return std::nullopt;
     std::vector<Change> own;
-    std::set<NodeId> participants;
+    Set<NodeId> participants;
     for (const Change& change : asked[prepare->transaction]) {
       participants.insert(change.participant);
       if (change.participant == event.peer) own.push_back(change);
     }
-    const bool are_all_named = participants == std::set<NodeId>(prepare->participants.begin(),
-                                                                prepare->participants.end());
+    const bool are_all_named =
+        participants == Set<NodeId>(prepare->participants.begin(), prepare->participants.end());
     if (are_all_named && in_order(own) == in_order(prepare->changes)) return std::nullopt;
     return fmt::format("{} asks {} to prepare transaction {}, with other {} than the client named",
                        event.node, event.peer, prepare->transaction,
@@ -115,15 +114,15 @@ struct PreparesAreWhatWasAsked {
 struct ClientsAreToldTheVerdict {
   const Endings& endings;
   const Decisions& decisions;
-  std::map<TransactionId, Verdict> told;
-  std::map<Piece, std::vector<Balance>> balances;  // as the votes told them
-  std::map<TransactionId, std::map<std::pair<NodeId, std::string>, Balance>> stepwise;  // of a saga
-  std::map<std::pair<TransactionId, std::uint32_t>, std::string> accounts;  // of its steps
-  std::set<std::pair<TransactionId, std::uint32_t>> made;
-  std::set<TransactionId> reserved;
-  std::map<TransactionId, std::optional<NodeId>> asked;  // whom for it; none once that one crashed
-  std::set<TransactionId> begun;
-  std::map<TransactionId, std::set<std::pair<NodeId, std::string>>> named;  // by the client
+  Map<TransactionId, Verdict> told;
+  Map<Piece, std::vector<Balance>> balances;  // as the votes told them
+  Map<TransactionId, Map<std::pair<NodeId, std::string>, Balance>> stepwise;  // of a saga
+  Map<std::pair<TransactionId, std::uint32_t>, std::string> accounts;         // of its steps
+  Set<std::pair<TransactionId, std::uint32_t>> made;
+  Set<TransactionId> reserved;
+  Map<TransactionId, std::optional<NodeId>> asked;  // whom for it; none once that one crashed
+  Set<TransactionId> begun;
+  Map<TransactionId, Set<std::pair<NodeId, std::string>>> named;  // by the client
 
   Reason observe(const Event& event) {
     if (const auto* const one = output_of<Finished>(event)) return judge_ends(one->transaction);
@@ -166,7 +165,7 @@ struct ClientsAreToldTheVerdict {
     if (const auto* const transfer = message_of<TransferRequest>(event)) {
       asked.try_emplace(transfer->transaction, event.node);
       for (const Change& one : transfer->changes) {
-        named[transfer->transaction].emplace(one.participant, one.account);
+        named[transfer->transaction].insert({one.participant, one.account});
       }
     }
     if (const auto* const request = message_of<StepRequest>(event)) {
@@ -239,9 +238,8 @@ struct ClientsAreToldTheVerdict {
 // --- TX-S13 ---
 
 struct NumbersAreNew {
-  std::map<TransactionId, std::pair<NodeId, Call>> given;
-  std::map<NodeId, std::map<std::pair<NodeId, Call>, TransactionId>>
-      of_life;  // no record has calls
+  Map<TransactionId, std::pair<NodeId, Call>> given;
+  Map<NodeId, Map<std::pair<NodeId, Call>, TransactionId>> of_life;  // no record has calls
 
   Reason observe(const Event& event) {
     if (is_crash(event)) of_life.erase(event.node);
@@ -267,9 +265,9 @@ struct NumbersAreNew {
 // --- TX-S14 ---
 
 struct ReadsAddUp {
-  std::set<std::pair<NodeId, std::string>> moved;  // accounts between which money is moved
-  std::map<NodeId, std::vector<Change>> wanted;    // by each client
-  bool is_closed = true;                           // none comes in, and none goes out
+  Set<std::pair<NodeId, std::string>> moved;  // accounts between which money is moved
+  Map<NodeId, std::vector<Change>> wanted;    // by each client
+  bool is_closed = true;                      // none comes in, and none goes out
 
   Reason observe(const Event& event) {
     if (const auto* const requested = output_of<Requested>(event)) {
@@ -289,7 +287,7 @@ struct ReadsAddUp {
   }
 
   Reason judge(NodeId client, const Answered& answered) const {
-    std::set<std::pair<NodeId, std::string>> read;
+    Set<std::pair<NodeId, std::string>> read;
     Amount sum = 0;
     for (const Balance& one : answered.balances) {
       read.insert({one.participant, one.account});

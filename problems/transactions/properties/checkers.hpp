@@ -1,14 +1,13 @@
 // What several properties of transactions share. Included by their files only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/properties/checker_support.hpp"
 #include "problems/transactions/harness/parts.hpp"
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -61,13 +60,13 @@ inline std::optional<std::pair<TransactionId, Verdict>> verdict_in(const Event& 
 // Who votes no ends it alone, and need not remember that: after a crash it may vote otherwise,
 // unless somebody else has relied on it.
 struct Endings {
-  std::map<Piece, Verdict> verdicts;
-  std::set<Piece> told;       // it has heard the verdict from another ...
-  std::set<Piece> relied_on;  // ... or has told it to one before that
+  Map<Piece, Verdict> verdicts;
+  Set<Piece> told;       // it has heard the verdict from another ...
+  Set<Piece> relied_on;  // ... or has told it to one before that
 
   void observe(const Event& event) {
     if (is_crash(event)) {
-      std::erase_if(verdicts, [&](const auto& one) {
+      erase_if(verdicts, [&](const auto& one) {
         const bool is_own = one.first.second == event.node && one.second == Verdict::abort;
         return is_own && !told.contains(one.first) && !relied_on.contains(one.first);
       });
@@ -86,9 +85,9 @@ struct Endings {
 // What the coordinator has decided, by what it emits. The way of a saga counts once a message has
 // left behind it: a crash before that may take it back.
 struct Decisions {
-  std::map<TransactionId, Verdict> verdicts;
-  std::set<TransactionId> stepwise;
-  std::set<Piece> unspoken;
+  Map<TransactionId, Verdict> verdicts;
+  Set<TransactionId> stepwise;
+  Set<Piece> unspoken;
 
   void observe(const Event& event) {
     if (const auto* const begun = record_of<SagaBegun>(event)) stepwise.insert(begun->transaction);
@@ -104,18 +103,18 @@ struct Decisions {
     for (const Piece& piece : unspoken) {
       if (piece.second == event.node && is_crash(event)) verdicts.erase(piece.first);
     }
-    std::erase_if(unspoken, [&](const Piece& piece) { return piece.second == event.node; });
+    erase_if(unspoken, [&](const Piece& piece) { return piece.second == event.node; });
   }
 };
 
 // What each participant was asked to do, and has promised to. A promise ends with Finished; or, if
 // a crash comes before that, with the Outcome that the disk has kept.
 struct Promises {
-  std::map<Piece, std::vector<Change>> asked;
-  std::set<Piece> open;  // it has voted yes, and has not finished
-  std::set<Piece> committed;
-  std::map<Piece, Verdict> written;  // of open ones ...
-  std::set<Piece> synced;            // ... and which of these a power loss leaves
+  Map<Piece, std::vector<Change>> asked;
+  Set<Piece> open;  // it has voted yes, and has not finished
+  Set<Piece> committed;
+  Map<Piece, Verdict> written;  // of open ones ...
+  Set<Piece> synced;            // ... and which of these a power loss leaves
 
   void observe(const Event& event) {
     if (const auto* const prepare = check::delivered<Prepare>(event)) {
@@ -133,7 +132,7 @@ struct Promises {
     }
   }
   void see_disk(const Event& event) {
-    for (const auto& [piece, verdict] : std::map(written)) {
+    for (const auto& [piece, verdict] : Map<Piece, Verdict>(written)) {
       if (piece.second != event.node) continue;
       if (event.kind == EventKind::sync) {
         synced.insert(piece);
@@ -157,10 +156,10 @@ struct Promises {
 struct Disks {
   struct Disk {
     std::vector<BankProtocol::Record> pending;
-    std::map<TransactionId, std::vector<Change>> prepared;
-    std::map<TransactionId, std::vector<NodeId>> committing;
-    std::map<TransactionId, Verdict> ended;
-    std::map<TransactionId, std::vector<Change>> sagas;
+    Map<TransactionId, std::vector<Change>> prepared;
+    Map<TransactionId, std::vector<NodeId>> committing;
+    Map<TransactionId, Verdict> ended;
+    Map<TransactionId, std::vector<Change>> sagas;
 
     bool has_end(TransactionId transaction, Verdict verdict) const {
       const auto found = ended.find(transaction);
@@ -191,7 +190,7 @@ struct Disks {
       pending.clear();
     }
   };
-  std::map<NodeId, Disk> all;
+  Map<NodeId, Disk> all;
 
   void observe(const Event& event) {
     Disk& disk = all[event.node];
@@ -208,8 +207,8 @@ struct Disks {
 struct Uptime {
   static constexpr std::array heeds{EventKind::start, EventKind::restart, EventKind::crash,
                                     EventKind::power_loss, EventKind::fault};
-  std::set<NodeId> nodes;
-  std::map<NodeId, Time> since;
+  Set<NodeId> nodes;
+  Map<NodeId, Time> since;
   bool are_clocks_right = true;
 
   void observe(const Event& event) {
@@ -250,15 +249,15 @@ inline bool collide(const std::vector<Change>& left, const std::vector<Change>& 
 }
 
 // By how much each account changes.
-inline std::map<std::string, Amount> sums_of(const std::vector<Change>& changes) {
-  std::map<std::string, Amount> sums;
+inline Map<std::string, Amount> sums_of(const std::vector<Change>& changes) {
+  Map<std::string, Amount> sums;
   for (const Change& change : changes) sums[change.account] += change.amount;
   return sums;
 }
 
 // The accounts that a piece needs, with its changes and all that its participant has committed.
-inline std::map<std::string, Amount> balances_after(const Promises& promises, const Piece& piece) {
-  std::map<std::string, Amount> balances = sums_of(promises.changes_of(piece));
+inline Map<std::string, Amount> balances_after(const Promises& promises, const Piece& piece) {
+  Map<std::string, Amount> balances = sums_of(promises.changes_of(piece));
   for (auto& [account, amount] : balances) amount += BankConfig{}.opening_balance;
   for (const Piece& other : promises.committed) {
     if (other.second != piece.second) continue;
@@ -271,7 +270,7 @@ inline std::map<std::string, Amount> balances_after(const Promises& promises, co
 }
 
 inline bool lacks_money(const Promises& promises, const Piece& piece) {
-  const std::map<std::string, Amount> balances = balances_after(promises, piece);
+  const Map<std::string, Amount> balances = balances_after(promises, piece);
   return std::any_of(balances.begin(), balances.end(),
                      [](const auto& one) { return one.second < 0; });
 }

@@ -1,11 +1,10 @@
 // TX-S1 to TX-S3 and TX-S6: what is decided, and by whom.
+#include "common/core/ordered.hpp"
 #include "problems/transactions/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace dsys::transactions {
@@ -35,13 +34,13 @@ struct AllEndAlike {
 struct NothingIsReversed {
   const Endings& endings;
   const Decisions& decisions;
-  std::set<Piece> told;          // to commit ...
-  std::set<Piece> acknowledged;  // ... and has said that it has
-  std::set<Piece> aborted;       // a crash forgets it, unless others rely on it
+  Set<Piece> told;          // to commit ...
+  Set<Piece> acknowledged;  // ... and has said that it has
+  Set<Piece> aborted;       // a crash forgets it, unless others rely on it
 
   Reason observe_before(const Event& event) {
     if (is_crash(event)) {
-      std::erase_if(aborted, [&](const Piece& piece) {
+      erase_if(aborted, [&](const Piece& piece) {
         return piece.second == event.node && !endings.relied_on.contains(piece);
       });
     }
@@ -103,8 +102,8 @@ struct NothingIsReversed {
 // --- TX-S3 ---
 
 struct EverybodyHasAVeto {
-  std::map<TransactionId, std::set<NodeId>> asked;     // by the client's request
-  std::map<TransactionId, std::set<NodeId>> said_yes;  // as the coordinator has heard
+  Map<TransactionId, Set<NodeId>> asked;     // by the client's request
+  Map<TransactionId, Set<NodeId>> said_yes;  // as the coordinator has heard
 
   Reason observe(const Event& event) {
     if (event.kind == EventKind::deliver) hear(event);
@@ -143,7 +142,7 @@ struct EverybodyHasAVeto {
 
 struct NobodyDecidesAlone {
   const Promises& promises;
-  std::map<Piece, std::set<Verdict>> heard;
+  Map<Piece, Set<Verdict>> heard;
 
   Reason observe_before(const Event& event) {
     const auto* const finished = output_of<Finished>(event);

@@ -1,13 +1,12 @@
 // TX-S5, TX-S7, TX-S10 and TX-S15: what must be on a disk before a message leaves, and what not.
+#include "common/core/ordered.hpp"
 #include "problems/transactions/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace dsys::transactions {
@@ -39,7 +38,7 @@ struct PromisesAreOnTheDisk {
 
 struct CommitsAreOnTheDisk {
   const Disks& disks;
-  std::set<TransactionId> stepwise;
+  Set<TransactionId> stepwise;
 
   Reason observe(const Event& event) {
     const Disks::Disk& disk = disks.all.at(event.node);

@@ -1,14 +1,13 @@
 // TX-L5 to TX-L7: what the coordinator owes without being asked. It is judged by what it sends, so
 // also while the network loses all of that.
+#include "common/core/ordered.hpp"
 #include "problems/transactions/properties/checkers.hpp"
 #include "problems/transactions/properties/rounds.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace dsys::transactions {
@@ -64,8 +63,8 @@ struct AllAreTold {
   }
 
   // To whom, and since when. The client may have to wait until all have acknowledged a commit.
-  static std::map<NodeId, Time> owed_in(const Rounds::Row& row) {
-    std::map<NodeId, Time> owed;
+  static Map<NodeId, Time> owed_in(const Rounds::Row& row) {
+    Map<NodeId, Time> owed;
     if (!row.verdict) return owed;
     for (const auto& [participant, time] : row.yes_at) {
       if (!row.acknowledged_at.contains(participant)) {
@@ -76,7 +75,7 @@ struct AllAreTold {
       Time& since = owed[row.client] = row.decided_at;
       for (const auto& [participant, time] : row.acknowledged_at) since = std::max(since, time);
     }
-    std::erase_if(owed, [&](const auto& one) { return row.told.contains(one.first); });
+    erase_if(owed, [&](const auto& one) { return row.told.contains(one.first); });
     return owed;
   }
 
@@ -98,8 +97,8 @@ struct CommitsAreToldAgain {
   const Uptime& uptime;
   const Disks& disks;
   NodeId coordinator{};
-  std::set<Piece> known;       // owed, or acknowledged
-  std::map<Piece, Time> owed;  // and when it was told last
+  Set<Piece> known;       // owed, or acknowledged
+  Map<Piece, Time> owed;  // and when it was told last
 
   Reason observe_before(const Event& event) const { return judge(event.time); }
   void observe(const Event& event) {

@@ -1,13 +1,12 @@
 // TX-L1 to TX-L3, and the sometimes-properties TX-W1 to TX-W4 (witnesses that a run was worth
 // judging).
+#include "common/core/ordered.hpp"
 #include "problems/transactions/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,11 +20,11 @@ constexpr Duration helped_within = 500ms;  // two inquiries, and time for the an
 // Who has voted yes and has not finished, and since when.
 struct Doubts {
   const Promises& promises;
-  std::map<Piece, Time> since;
+  Map<Piece, Time> since;
 
   void observe(const Event& event) {
     for (const Piece& piece : promises.open) since.try_emplace(piece, event.time);
-    std::erase_if(since, [&](const auto& one) { return !promises.open.contains(one.first); });
+    erase_if(since, [&](const auto& one) { return !promises.open.contains(one.first); });
   }
 };
 
@@ -34,7 +33,7 @@ struct Doubts {
 struct EveryTransactionEnds {
   const check::Calm& calm;
   const Doubts& doubts;
-  std::map<NodeId, std::pair<Call, Time>> requests;  // of clients
+  Map<NodeId, std::pair<Call, Time>> requests;  // of clients
 
   Reason observe_before(const Event& event) {
     Reason reason = judge(event.time);
@@ -72,8 +71,8 @@ struct EveryTransactionEnds {
 // --- TX-L2 ---
 
 struct WhatIsOverIsForgotten {
-  std::set<Piece> acknowledged;
-  std::map<Piece, int> unanswered;  // how often it was told to commit
+  Set<Piece> acknowledged;
+  Map<Piece, int> unanswered;  // how often it was told to commit
 
   Reason observe(const Event& event) {
     if (is_crash(event)) {
@@ -118,12 +117,12 @@ struct WhoKnowsHelps {
   const check::Calm& calm;
   const Doubts& doubts;
   const Disks& disks;
-  std::map<Piece, Time> known;
+  Map<Piece, Time> known;
 
   Reason observe_before(const Event& event) const { return judge(event.time); }
   void observe(const Event& event) {
     if (is_crash(event)) {
-      std::erase_if(known, [&](const auto& one) {
+      erase_if(known, [&](const auto& one) {
         return one.first.second == event.node && !disks.has_outcome(one.first);
       });
     }

@@ -1,4 +1,5 @@
 // TX-S4 and TX-L4: a no, an abort and a silence each need a reason.
+#include "common/core/ordered.hpp"
 #include "problems/transactions/properties/checkers.hpp"
 #include "problems/transactions/properties/rounds.hpp"
 
@@ -6,9 +7,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace dsys::transactions {
@@ -18,10 +17,10 @@ namespace {
 struct Claims {
   const Promises& promises;
   const Disks& disks;
-  std::map<Piece, std::uint64_t> waiting;  // asked at this event, and neither voted nor finished
-  std::set<Piece> held;
-  std::set<Piece> promised;  // ever: if a crash takes its end, it is held again
-  std::set<Piece> settled;   // voted or finished: a copy of its Prepare waits for nothing
+  Map<Piece, std::uint64_t> waiting;  // asked at this event, and neither voted nor finished
+  Set<Piece> held;
+  Set<Piece> promised;  // ever: if a crash takes its end, it is held again
+  Set<Piece> settled;   // voted or finished: a copy of its Prepare waits for nothing
 
   void observe(const Event& event) {
     if (const auto* const prepare = check::delivered<Prepare>(event)) {
@@ -49,10 +48,10 @@ struct Claims {
     settled.insert(piece);
   }
   void keep_what_the_disk_has(NodeId node) {
-    std::erase_if(waiting, [&](const auto& one) { return one.first.second == node; });
-    std::erase_if(settled,
-                  [&](const Piece& one) { return one.second == node && !disks.has_outcome(one); });
-    std::erase_if(held, [&](const Piece& one) { return one.second == node; });
+    erase_if(waiting, [&](const auto& one) { return one.first.second == node; });
+    erase_if(settled,
+             [&](const Piece& one) { return one.second == node && !disks.has_outcome(one); });
+    erase_if(held, [&](const Piece& one) { return one.second == node; });
     for (const Piece& one : promised) {
       if (one.second == node && !disks.has_outcome(one)) held.insert(one);
     }
@@ -80,17 +79,17 @@ struct Claims {
 struct Grounds {
   struct Asking {
     Time since{};
-    std::set<NodeId> missing{};             // votes
-    std::map<std::uint32_t, Time> steps{};  // without an answer, and since when
+    Set<NodeId> missing{};             // votes
+    Map<std::uint32_t, Time> steps{};  // without an answer, and since when
     bool is_saga = false;
     bool has_reason = false;
   };
   const check::Calm& calm;
   const Uptime& uptime;
   NodeId coordinator{};
-  std::map<TransactionId, Asking> asking;
-  std::set<TransactionId> numbers;  // that it has given ...
-  std::set<TransactionId> old;      // ... before a crash
+  Map<TransactionId, Asking> asking;
+  Set<TransactionId> numbers;  // that it has given ...
+  Set<TransactionId> old;      // ... before a crash
 
   void observe(const Event& event) {
     if (event.kind == EventKind::deliver) return hear(event);
@@ -159,8 +158,8 @@ struct Grounds {
 struct NobodyAbortsForNothing {
   const Claims& claims;
   const Grounds& grounds;
-  std::set<Piece> given_up;  // it has voted no, has heard of the abort, or was asked by another
-  std::set<TransactionId> aborted;
+  Set<Piece> given_up;  // it has voted no, has heard of the abort, or was asked by another
+  Set<TransactionId> aborted;
 
   Reason observe_before(const Event& event) {
     if (const auto* const vote = check::sent<VoteReply>(event)) {
@@ -212,8 +211,8 @@ struct WhoIsAskedVotes {
   const Uptime& uptime;
   const Claims& claims;
   const Rounds& rounds;
-  std::set<Piece> heard_of;
-  std::map<Piece, std::optional<Time>> owed;  // and since when nothing is in its way
+  Set<Piece> heard_of;
+  Map<Piece, std::optional<Time>> owed;  // and since when nothing is in its way
 
   Reason observe_before(const Event& event) const { return judge(event.time); }
   void observe(const Event& event) {
@@ -228,7 +227,7 @@ struct WhoIsAskedVotes {
     } else if (is_crash(event)) {
       owed.clear();
     }
-    std::erase_if(owed, [&](const auto& one) { return !rounds.is_undecided(one.first.first); });
+    erase_if(owed, [&](const auto& one) { return !rounds.is_undecided(one.first.first); });
     const bool is_disturbed = event.kind == EventKind::lose || event.kind == EventKind::fault;
     for (auto& [piece, since] : owed) {
       if (claims.is_locked(piece) || claims.is_behind_another(piece)) {

@@ -2,11 +2,10 @@
 // since its last start. Included by the files of properties only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "problems/transactions/properties/checkers.hpp"
 
-#include <map>
 #include <optional>
-#include <set>
 
 namespace dsys::transactions {
 
@@ -14,20 +13,20 @@ struct Rounds {
   struct Row {
     NodeId client{};
     Time asked_at{};
-    std::set<NodeId> participants{};
+    Set<NodeId> participants{};
     std::optional<Time> refused_at{};  // the first no has arrived
-    std::map<NodeId, Time> yes_at{};
-    std::map<NodeId, Time> acknowledged_at{};
+    Map<NodeId, Time> yes_at{};
+    Map<NodeId, Time> acknowledged_at{};
     std::optional<Verdict> verdict{};
     Time decided_at{};
-    std::set<NodeId> told{};  // the client too
+    Set<NodeId> told{};  // the client too
 
     bool is_over() const { return verdict && told.size() > participants.size(); }
   };
   NodeId coordinator{};
-  std::map<TransactionId, NodeId> clients;
-  std::set<TransactionId> begun;
-  std::map<TransactionId, Row> rows;  // until all are told
+  Map<TransactionId, NodeId> clients;
+  Set<TransactionId> begun;
+  Map<TransactionId, Row> rows;  // until all are told
 
   void observe(const Event& event) {
     if (const auto* const request = check::delivered<TransferRequest>(event)) {
@@ -43,7 +42,7 @@ struct Rounds {
       if (!row->verdict) row->decided_at = event.time;
       row->verdict = decided->verdict;
     }
-    std::erase_if(rows, [](const auto& one) { return one.second.is_over(); });
+    erase_if(rows, [](const auto& one) { return one.second.is_over(); });
   }
 
   void hear(const Event& event) {

@@ -1,5 +1,6 @@
 // SG-S1 to SG-S6 and SG-L1: what a saga promises, judged by what services are asked and do.
 // Try-confirm-cancel is judged by some of them: it reserves before it changes anything.
+#include "common/core/ordered.hpp"
 #include "problems/transactions/properties/checkers.hpp"
 
 #include <fmt/format.h>
@@ -8,9 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -32,8 +31,8 @@ bool is_made(Action action) {
 struct AllOrNothingInTheEnd {
   struct Row {
     std::size_t steps = 0;
-    std::set<std::uint32_t> made;
-    std::set<std::uint32_t> undone;
+    Set<std::uint32_t> made;
+    Set<std::uint32_t> undone;
     std::optional<Verdict> told;
     Time since{};
 
@@ -41,7 +40,7 @@ struct AllOrNothingInTheEnd {
     bool is_as_told() const { return !told || (*told == Verdict::commit) == !made.empty(); }
   };
   const check::Calm& calm;
-  std::map<TransactionId, Row> rows;
+  Map<TransactionId, Row> rows;
 
   Reason observe_before(const Event& event) {
     Reason reason = judge(event.time);
@@ -102,9 +101,9 @@ struct AllOrNothingInTheEnd {
 
 struct EachChangeIsMadeOnce {
   using Key = std::tuple<TransactionId, std::uint32_t, Action>;
-  std::map<TransactionId, std::vector<Change>> wanted;  // and not made yet
-  std::map<std::pair<TransactionId, std::uint32_t>, Change> asked;
-  std::set<Key> seen;
+  Map<TransactionId, std::vector<Change>> wanted;  // and not made yet
+  Map<std::pair<TransactionId, std::uint32_t>, Change> asked;
+  Set<Key> seen;
 
   Reason observe(const Event& event) {
     if (const auto* const request = message_of<TransferRequest>(event)) {
@@ -139,9 +138,9 @@ struct EachChangeIsMadeOnce {
 // --- SG-S3 ---
 
 struct StepsAreUndoneInReverse {
-  std::map<TransactionId, std::vector<std::uint32_t>> made;  // in this order
-  std::set<std::pair<TransactionId, std::uint32_t>> called_off;
-  std::map<TransactionId, std::map<StepAt, bool>> answered;  // of all that were asked for
+  Map<TransactionId, std::vector<std::uint32_t>> made;  // in this order
+  Set<std::pair<TransactionId, std::uint32_t>> called_off;
+  Map<TransactionId, Map<StepAt, bool>> answered;  // of all that were asked for
 
   Reason observe(const Event& event) {
     if (Reason reason = judge_request(event)) return reason;
@@ -175,7 +174,7 @@ struct StepsAreUndoneInReverse {
     }
     const auto* const request = check::sent<StepRequest>(event);
     if (request == nullptr || request->action != Action::execute) return std::nullopt;
-    std::map<StepAt, bool>& steps = answered[request->transaction];
+    Map<StepAt, bool>& steps = answered[request->transaction];
     const auto open =
         std::find_if(steps.begin(), steps.end(), [](const auto& one) { return !one.second; });
     const bool is_early = open != steps.end();
@@ -220,11 +219,11 @@ struct NoAccountFallsBelowZero {
 struct NothingPaidInIsTakenBack {
   struct Row {
     std::ptrdiff_t refusable = 0;  // so many changes are below 0 ...
-    std::set<StepAt> asked;        // ... these of them were asked for ...
-    std::set<StepAt> made;         // ... and the orchestrator has heard that these are made
+    Set<StepAt> asked;             // ... these of them were asked for ...
+    Set<StepAt> made;              // ... and the orchestrator has heard that these are made
     bool has_paid_in = false;
   };
-  std::map<TransactionId, Row> rows;
+  Map<TransactionId, Row> rows;
 
   Reason observe(const Event& event) {
     if (const auto* const transfer = check::delivered<TransferRequest>(event)) {
@@ -247,7 +246,7 @@ struct NothingPaidInIsTakenBack {
                          event.node, request.transaction);
     }
     if (request.action != Action::execute) return std::nullopt;
-    if (request.change.amount < 0) row.asked.emplace(event.peer, request.step);
+    if (request.change.amount < 0) row.asked.insert({event.peer, request.step});
     if (request.change.amount <= 0) return std::nullopt;
     row.has_paid_in = true;
     if (std::ssize(row.made) >= row.refusable) return std::nullopt;
@@ -270,10 +269,10 @@ struct SagasKeepGoing {
   };
   const Uptime& uptime;
   NodeId orchestrator{};
-  std::map<TransactionId, Asked> latest;
-  std::set<Key> answered;
-  std::set<TransactionId> requested;
-  std::set<TransactionId> untold;  // to the client; after a crash it may wait until that asks again
+  Map<TransactionId, Asked> latest;
+  Set<Key> answered;
+  Set<TransactionId> requested;
+  Set<TransactionId> untold;  // to the client; after a crash it may wait until that asks again
 
   Reason observe_before(const Event& event) {
     if (Reason reason = judge(event.time)) return reason;
@@ -292,7 +291,7 @@ struct SagasKeepGoing {
       latest.clear();
       untold.clear();
     }
-    std::erase_if(latest, [&](const auto& one) { return !is_owed(one.first, one.second); });
+    erase_if(latest, [&](const auto& one) { return !is_owed(one.first, one.second); });
     return std::nullopt;
   }
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }

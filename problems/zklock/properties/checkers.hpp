@@ -1,6 +1,7 @@
 // What several properties of the lock share. Included by their files only.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/properties/checker_support.hpp"
 #include "problems/zklock/environment/tree.hpp"
 #include "problems/zklock/harness/parts.hpp"
@@ -8,9 +9,7 @@
 
 #include <algorithm>
 #include <compare>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -100,12 +99,12 @@ struct Claimant {
 
 // Who owns, and which sessions and znodes there are, by what the ensemble and the clients tell.
 struct Ledger {
-  std::map<SessionId, NodeId> sessions;  // those alive
-  std::set<SessionId> ended;
-  std::set<NodeId> dead;  // have crashed, and have opened no session since
-  std::map<std::pair<Zxid, std::string>, QueueZnode> znodes;
-  std::map<Claimant, Ownership> latest;
-  std::map<std::string, Zxid> latest_ranks;  // of each lock
+  Map<SessionId, NodeId> sessions;  // those alive
+  Set<SessionId> ended;
+  Set<NodeId> dead;  // have crashed, and have opened no session since
+  Map<std::pair<Zxid, std::string>, QueueZnode> znodes;
+  Map<Claimant, Ownership> latest;
+  Map<std::string, Zxid> latest_ranks;  // of each lock
 
   void observe(const Event& event) {
     if (is_crash(event)) orphan_all_of(event.node);
@@ -281,7 +280,7 @@ struct Peace {
 
 // What each client is to do. Nothing is known of it in a search.
 struct Tasks {
-  std::map<NodeId, Tasked> of;
+  Map<NodeId, Tasked> of;
 
   void observe(const Event& event) {
     if (const auto* const task = output_of<Tasked>(event)) of[task->client] = *task;
@@ -300,7 +299,7 @@ constexpr Duration at_least(Duration time) {
 
 // Who wants a lock and has not got it, and since when.
 struct Wanting {
-  std::map<Claimant, Time> since;
+  Map<Claimant, Time> since;
 
   void observe(const Event& event) {
     if (const auto* const requested = output_of<Requested>(event)) {
@@ -310,7 +309,7 @@ struct Wanting {
     } else if (const auto* const gave_up = output_of<GaveUp>(event)) {
       since.erase({event.node, gave_up->lock});
     } else if (is_crash(event)) {
-      std::erase_if(since, [&](const auto& entry) { return entry.first.client == event.node; });
+      erase_if(since, [&](const auto& entry) { return entry.first.client == event.node; });
     }
   }
 
@@ -332,7 +331,7 @@ struct Hearing {
 };
 
 struct Hearings {
-  std::map<NodeId, Hearing> of;
+  Map<NodeId, Hearing> of;
 
   void observe(const Event& event) {
     if (is_crash(event)) of.erase(event.node);
@@ -394,9 +393,9 @@ auto picked_from_answer(const Event& event, auto pick) {
 // others behind it. That is no excuse for one that got in by hiding what it had seen.
 struct Lag {
   const Hearings& hearings;
-  std::set<NodeId> behind;  // have asked the leader for what they lack
-  std::map<NodeId, Zxid> seen;
-  std::set<NodeId> hiding;  // on their present connection
+  Set<NodeId> behind;  // have asked the leader for what they lack
+  Map<NodeId, Zxid> seen;
+  Set<NodeId> hiding;  // on their present connection
   Time excused_until{};
 
   void observe(const Event& event) {

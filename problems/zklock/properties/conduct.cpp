@@ -1,12 +1,12 @@
 // How a client does its work, and what it tells of it: ZK-S8 (all of the work, once), ZK-S9 (each
 // report has its place), ZK-S10 (one request a round), ZK-L8 (it carries on) and ZK-L9 (it pings).
 // What a client is to do is told to the judges by Tasked.
+#include "common/core/ordered.hpp"
 #include "problems/zklock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -33,8 +33,8 @@ struct Work {
 struct AllOfTheWork {
   const Tasks& tasks;
   const Peace& peace;
-  std::map<NodeId, Work> works;
-  std::map<SentRequest, unsigned> sent_in;  // the ownership in which it was sent first; 0: none
+  Map<NodeId, Work> works;
+  Map<SentRequest, unsigned> sent_in;  // the ownership in which it was sent first; 0: none
 
   Reason observe(const Event& event) {
     if (is_crash(event)) forget(event.node);
@@ -72,7 +72,7 @@ struct AllOfTheWork {
 
   void forget(NodeId client) {
     works.erase(client);
-    std::erase_if(sent_in, [&](const auto& one) { return one.first.client == client; });
+    erase_if(sent_in, [&](const auto& one) { return one.first.client == client; });
   }
 
   Reason judge_errand(const Event& event, const Tasked& task, const Work& work) const {
@@ -140,14 +140,14 @@ struct AllOfTheWork {
 struct EachReportHasItsPlace {
   const Tasks& tasks;
   const Peace& peace;
-  std::map<Claimant, Zxid> held;      // with which token
-  std::map<Claimant, Time> asked_at;  // what it waits for
+  Map<Claimant, Zxid> held;      // with which token
+  Map<Claimant, Time> asked_at;  // what it waits for
 
   Reason observe(const Event& event) {
     if (is_crash(event)) {
       const auto is_its = [&](const auto& one) { return one.first.client == event.node; };
-      std::erase_if(held, is_its);
-      std::erase_if(asked_at, is_its);
+      erase_if(held, is_its);
+      erase_if(asked_at, is_its);
     }
     if (event.kind != EventKind::emit) return std::nullopt;
     const Tasked* const task = tasks.find(event.node);
@@ -223,7 +223,7 @@ struct Round {
 };
 
 struct Rounds {
-  std::map<NodeId, Round> of;
+  Map<NodeId, Round> of;
 
   void observe(const Event& event) {
     if (is_crash(event)) of.erase(event.node);
@@ -297,8 +297,8 @@ struct CarriesOn {
   const Peace& peace;
   const Lag& lag;
   const Rounds& rounds;
-  std::map<NodeId, Time> owners;  // since when each has made no progress
-  std::map<NodeId, bool> errand_is_due;
+  Map<NodeId, Time> owners;  // since when each has made no progress
+  Map<NodeId, bool> errand_is_due;
 
   Reason observe(const Event& event) {
     follow(event);
@@ -381,7 +381,7 @@ struct SessionsAreKeptAlive {
   const Peace& peace;
   const Hearings& hearings;
   const Rounds& rounds;
-  std::map<NodeId, Time> silent_since;
+  Map<NodeId, Time> silent_since;
 
   Reason observe_before(const Event& event) {
     Reason late = judge(event.time);

@@ -5,6 +5,7 @@
 // token as a reader, too. To whom a request belongs is not seen by its
 // token, which may be wrong, but by when it left: it belongs to the ownership that its client had
 // last reported then. Ownerships are ordered by the znodes: reports may come late.
+#include "common/core/ordered.hpp"
 #include "problems/zklock/properties/checkers.hpp"
 
 #include <fmt/format.h>
@@ -12,9 +13,7 @@
 #include <algorithm>
 #include <compare>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,7 +25,7 @@ namespace {
 
 struct StaleWritesAreRefused {
   const Ledger& ledger;
-  std::map<SentRequest, Zxid> sent_in;  // the ownership, by its rank; 0: none
+  Map<SentRequest, Zxid> sent_in;  // the ownership, by its rank; 0: none
   Zxid latest_served = 0;
 
   Reason observe(const Event& event) {
@@ -131,7 +130,7 @@ struct LockChangesHands {
 
 // Not an error: no lock service can prevent it. What is done with the belief is judged.
 struct TwoBelieve {
-  std::set<NodeId> believers;
+  Set<NodeId> believers;
 
   Reason observe(const Event& event) {
     const bool stops = output_of<Released>(event) != nullptr || output_of<Lost>(event) != nullptr;
@@ -195,7 +194,7 @@ struct DirectoryIsUsedAgain {
 
 struct OwnerGoesOnElsewhere {
   const Hearings& hearings;
-  std::map<NodeId, NodeId> acquired_at;  // the server
+  Map<NodeId, NodeId> acquired_at;  // the server
 
   Reason observe(const Event& event) {
     const bool stops = output_of<Released>(event) != nullptr || output_of<Lost>(event) != nullptr;
@@ -214,7 +213,7 @@ struct OwnerGoesOnElsewhere {
 };
 
 struct ReadersShare {
-  std::set<NodeId> readers;
+  Set<NodeId> readers;
 
   Reason observe(const Event& event) {
     const bool stops = output_of<Released>(event) != nullptr || output_of<Lost>(event) != nullptr;

@@ -1,14 +1,13 @@
 // Liveness, ZK-L1 to ZK-L6. Time limits run only while the ensemble has a majority and nobody is
 // disturbed. ZK-L5 and ZK-L6 are judged wherever a program is run: who is never told, or leaves
 // something behind, does so by any fault. sessions.cpp has ZK-L7, conduct.cpp the rest.
+#include "common/core/ordered.hpp"
 #include "problems/zklock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -33,8 +32,8 @@ struct TheLockIsOwnedAgain {
   const Wanting& wanting;
   Calm calm;  // not the clerk's, for which one message lost to an absent resource ends all calm
   bool has_lost_server = false;
-  std::map<std::string, Time> moved_at;  // when the lock was last acquired, or given back
-  Time nothing_before{};                 // unless somebody tells something
+  Map<std::string, Time> moved_at;  // when the lock was last acquired, or given back
+  Time nothing_before{};            // unless somebody tells something
 
   Reason observe(const Event& event) {
     if (!is_telling(event) && event.time < nothing_before) return std::nullopt;
@@ -96,8 +95,8 @@ struct ReleaseIsPrompt {
   const Peace& peace;
   const Lag& lag;
   const Wanting& wanting;
-  std::map<std::string, Turn> turns;  // of each lock
-  bool is_free = false;               // this event asks for a lock that nobody has or wants
+  Map<std::string, Turn> turns;  // of each lock
+  bool is_free = false;          // this event asks for a lock that nobody has or wants
 
   void observe_before(const Event& event) {
     const auto* const requested = output_of<Requested>(event);
@@ -110,7 +109,7 @@ struct ReleaseIsPrompt {
     Reason late = judge(event.time);
     if (is_free) turns[output_of<Requested>(event)->lock] = {event.node, NodeId{}, event.time};
     if (const auto* const released = output_of<Released>(event)) begin(event, released->lock);
-    std::erase_if(turns, [&](const auto& entry) {
+    erase_if(turns, [&](const auto& entry) {
       return !wanting.since.contains({entry.second.waiter, entry.first}) ||
              ledger.is_queue_blocked(entry.first);
     });
@@ -180,8 +179,8 @@ struct InTheOrderOfNumbers {
 struct NoHerd {
   const Peace& peace;
   const Wanting& wanting;
-  std::set<NodeId> old_waiters;               // from before the release
-  std::map<Zxid, std::set<NodeId>> woken_by;  // a change
+  Set<NodeId> old_waiters;          // from before the release
+  Map<Zxid, Set<NodeId>> woken_by;  // a change
   bool is_changing_hands = false;
   unsigned requests = 0;
 
@@ -205,7 +204,7 @@ struct NoHerd {
   Reason judge_event(const Event& event) {
     const auto* const news = message_of<WatchedEvent>(event);
     if (news == nullptr) return std::nullopt;
-    std::set<NodeId>& woken = woken_by[news->zxid];
+    Set<NodeId>& woken = woken_by[news->zxid];
     woken.insert(event.peer);
     if (woken.size() < 2) return std::nullopt;
     return fmt::format("one change, of {}, wakes {} and {}", news->path, *woken.begin(),
@@ -229,7 +228,7 @@ struct NoLostWakeUp {
   const Peace& peace;
   const Lag& lag;
   const Wanting& wanting;
-  std::map<Zxid, Time> first_since;  // znodes with nothing before them in their queue
+  Map<Zxid, Time> first_since;  // znodes with nothing before them in their queue
 
   Reason observe(const Event& event) {
     const bool changes_queue =
@@ -239,11 +238,11 @@ struct NoLostWakeUp {
   }
 
   void find_first(Time now) {
-    std::map<std::string, Zxid> first;  // of each directory
+    Map<std::string, Zxid> first;  // of each directory
     for (const auto& [key, znode] : ledger.znodes) {
       if (znode.is_there()) first.try_emplace(znode.directory, key.first);
     }
-    std::map<Zxid, Time> known = std::exchange(first_since, {});
+    Map<Zxid, Time> known = std::exchange(first_since, {});
     for (const auto& [directory, czxid] : first) {
       first_since[czxid] = known.try_emplace(czxid, now).first->second;
     }
@@ -288,9 +287,9 @@ struct NothingIsLeftBehind {
   const Lag& lag;
   const Tasks& tasks;
   const Wanting& wanting;
-  std::set<Claimant> gave_up;
-  std::map<Zxid, Time> due;         // znodes of those that gave up, and since when
-  std::map<NodeId, Time> awake_at;  // who should have given up, and was first seen after that
+  Set<Claimant> gave_up;
+  Map<Zxid, Time> due;         // znodes of those that gave up, and since when
+  Map<NodeId, Time> awake_at;  // who should have given up, and was first seen after that
 
   Reason observe(const Event& event) {
     const auto* const acquired = output_of<Acquired>(event);
@@ -333,8 +332,8 @@ struct NothingIsLeftBehind {
 
   // The session of a dead client takes its znodes along, in time.
   void forget(NodeId client) {
-    std::erase_if(gave_up, [&](const Claimant& one) { return one.client == client; });
-    std::erase_if(due, [&](const auto& one) { return ledger.znode(one.first).client == client; });
+    erase_if(gave_up, [&](const Claimant& one) { return one.client == client; });
+    erase_if(due, [&](const auto& one) { return ledger.znode(one.first).client == client; });
   }
 
   Reason finish(const check::Ending& ending) const { return judge(ending.time); }

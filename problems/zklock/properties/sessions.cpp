@@ -1,12 +1,11 @@
 // What a client may do with its session: ZK-S5 (not too much) and ZK-L7 (not too little).
+#include "common/core/ordered.hpp"
 #include "problems/zklock/properties/checkers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,8 +19,8 @@ struct SuspectsDoNothing {
   const Ledger& ledger;
   const Hearings& hearings;
   const Clocks& clocks;
-  std::map<NodeId, Call> answered{};  // the highest, over the present connection
-  std::set<NodeId> told_unasked{};    // that it is closed: they may wait for an answer that says so
+  Map<NodeId, Call> answered{};  // the highest, over the present connection
+  Set<NodeId> told_unasked{};    // that it is closed: they may wait for an answer that says so
 
   void note_answers(const Event& event) {
     const bool connects =
@@ -89,13 +88,13 @@ struct SuspectsDoNothing {
 // there.
 struct Contacts {
   struct Contact {
-    std::map<Call, Time> under_way;
+    Map<Call, Time> under_way;
     Time latest = Time::max();  // none
     Time answered_at{};
     Time before = Time::max();  // answered at an earlier moment: who was paused hears all at once
   };
 
-  std::map<NodeId, Contact> of;
+  Map<NodeId, Contact> of;
 
   void observe(const Event& event) {
     if (is_crash(event)) of.erase(event.node);
