@@ -27,7 +27,10 @@ struct MapEntry {
   const Key first;
   Mapped second;
 
-  bool operator==(const MapEntry&) const = default;
+  // Not defaulted, so that it is compiled only if it is used.
+  bool operator==(const MapEntry& other) const {
+    return first == other.first && second == other.second;
+  }
 };
 
 namespace detail {
