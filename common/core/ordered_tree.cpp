@@ -61,10 +61,13 @@ TreeNode* restore_balance(TreeNode* node, TreeSide side, TreeSide opposite) {
 // Each copy is attached immediately, so the tree owns it even if a later `clone` throws.
 void clone_children(const TreeNode* from, TreeNode* to, TreeNode* (*clone)(const TreeNode*)) {
   to->height = from->height;
-  for (const TreeSide side : {&TreeNode::left, &TreeNode::right}) {
-    if (from->*side == nullptr) continue;
-    set_child(to, side, clone(from->*side));
-    clone_children(from->*side, to->*side, clone);
+  if (from->left != nullptr) {
+    set_child(to, &TreeNode::left, clone(from->left));
+    clone_children(from->left, to->left, clone);
+  }
+  if (from->right != nullptr) {
+    set_child(to, &TreeNode::right, clone(from->right));
+    clone_children(from->right, to->right, clone);
   }
 }
 
@@ -109,6 +112,7 @@ OrderedTree::~OrderedTree() {
 }
 
 void OrderedTree::assign(const OrderedTree& other, Clone clone) {
+  if (other.empty()) return clear();  // the common case in a checker's state
   if (this != &other) *this = OrderedTree(other, clone);
 }
 
