@@ -1,4 +1,5 @@
-// UTF-8 texts on a screen.
+// String helpers: UTF-8 validation, case folding, and escaping. Display width and word wrapping are
+// in common/terminal.
 #pragma once
 
 #include <cstddef>
@@ -6,7 +7,6 @@
 #include <istream>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace dsys {
 
@@ -17,6 +17,8 @@ constexpr bool continues_character(char byte) {
 
 bool is_utf8(std::string_view text);
 
+std::size_t count_code_points(std::string_view text);
+
 constexpr bool is_digit(char letter) {
   return letter >= '0' && letter <= '9';
 }
@@ -26,6 +28,9 @@ std::string in_small_letters(std::string_view text);
 
 // Only its letters and digits, small: without what people leave out or add when they type a name.
 std::string bare_letters(std::string_view text);
+
+// A count followed by its noun, which takes an "s" unless the count is 1: "1 node", "5 nodes".
+std::string counted(std::uint64_t count, std::string_view thing);
 
 // The character of this number; U+FFFD if there is none.
 std::string utf8_of(std::uint32_t number);
@@ -43,11 +48,5 @@ std::string xml_text(std::string_view text);
 // The next line, without its end; false at the end of all. One that is longer than that is cut: the
 // rest is the next line.
 bool read_line(std::istream& input, std::string& line, std::size_t size_max);
-
-// Columns that a text takes: one for each character, none for the escapes that style it.
-std::size_t columns_of(std::string_view text);
-
-// Broken at blanks into lines of so many columns; a word that is longer has its own. At least one.
-std::vector<std::string> lines_within(std::string_view text, std::size_t columns);
 
 }  // namespace dsys

@@ -2,8 +2,10 @@
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
-#include "common/terminal/folding.hpp"
+#include "common/os/temporary_folder.hpp"
 #include "common/terminal/paging.hpp"
+#include "common/terminal/text_width.hpp"
+#include "common/terminal/wrapping.hpp"
 
 #include <fmt/format.h>
 #include <sys/ioctl.h>
@@ -14,6 +16,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
 
 namespace dsys::screen {
 namespace {
@@ -72,6 +77,13 @@ std::string_view escape_of(Style style) {
   return "";
 }
 
+// Wraps the text if standard error is a terminal.
+std::string fitted_to_errors(std::string_view text) {
+  winsize size{};
+  if (ioctl(STDERR_FILENO, TIOCGWINSZ, &size) != 0) return std::string(text);
+  return fitted(text, size.ws_col >= 20 ? size.ws_col : 80U);
+}
+
 // A reader of a pipe has gone away: nobody is left to tell, so the program ends quietly.
 [[noreturn]] void leave_quietly() {
   std::_Exit(0);
@@ -128,11 +140,11 @@ void Terminal::part(std::string_view text) {
 
 void Terminal::paragraph(std::string_view text, unsigned indent) {
   constexpr unsigned readable = 100;  // longer lines of prose are hard to follow
-  wrap(std::string(indent, ' '), text, std::min(width_, readable));
+  write_wrapped(std::string(indent, ' '), text, std::min(width_, readable));
 }
 
 void Terminal::labelled(std::string_view label, std::string_view text) {
-  wrap(label, text, width_);
+  write_wrapped(label, text, width_);
 }
 
 void Terminal::prompt(std::string_view text) {
@@ -140,7 +152,7 @@ void Terminal::prompt(std::string_view text) {
   flush();
 }
 
-void Terminal::wrap(std::string_view label, std::string_view text, unsigned width) {
+void Terminal::write_wrapped(std::string_view label, std::string_view text, unsigned width) {
   const std::size_t limit = std::max(width, 40U);
   const std::size_t indent = columns_of(label);
   const std::size_t room = limit > indent ? limit - indent : 1;
@@ -169,6 +181,21 @@ void Terminal::finish() {
   if (!file_) return flush();
   if (!file_->finish(buffer_)) refuse_file(*file_);
   buffer_.clear();
+}
+
+void complain(std::string_view line) {
+  const std::string whole = "dsys: " + printable_line(line, line.size()) + "\n";
+  (void)std::fputs(fitted_to_errors(whole).c_str(), stderr);
+}
+
+std::string printed(const std::function<void(Terminal& terminal)>& print) {
+  const cli::Scratch scratch;
+  const std::filesystem::path path = scratch.path() / "text";
+  Terminal terminal("a temporary file", path.string());
+  print(terminal);
+  terminal.finish();
+  std::ifstream file(path, std::ios::binary);
+  return {std::istreambuf_iterator<char>(file), {}};
 }
 
 }  // namespace dsys::screen
