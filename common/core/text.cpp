@@ -141,6 +141,10 @@ std::string bare_letters(std::string_view text) {
   return letters;
 }
 
+std::string counted(std::uint64_t count, std::string_view thing) {
+  return fmt::format("{} {}{}", count, thing, count == 1 ? "" : "s");
+}
+
 std::string xml_text(std::string_view text) {
   std::string out;
   for (const char letter : printable(text)) {

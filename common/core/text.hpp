@@ -27,6 +27,9 @@ std::string in_small_letters(std::string_view text);
 // Only its letters and digits, small: without what people leave out or add when they type a name.
 std::string bare_letters(std::string_view text);
 
+// A count followed by its noun, which takes an "s" unless the count is 1: "1 node", "5 nodes".
+std::string counted(std::uint64_t count, std::string_view thing);
+
 // The character of this number; U+FFFD if there is none.
 std::string utf8_of(std::uint32_t number);
 

@@ -2,6 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/os/temporary_folder.hpp"
 #include "common/terminal/folding.hpp"
 #include "common/terminal/paging.hpp"
 
@@ -14,6 +15,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
 
 namespace dsys::screen {
 namespace {
@@ -169,6 +173,21 @@ void Terminal::finish() {
   if (!file_) return flush();
   if (!file_->finish(buffer_)) refuse_file(*file_);
   buffer_.clear();
+}
+
+void complain(std::string_view line) {
+  const std::string whole = "dsys: " + printable_line(line, line.size()) + "\n";
+  (void)std::fputs(fitted_to_errors(whole).c_str(), stderr);
+}
+
+std::string printed(const std::function<void(Terminal& terminal)>& print) {
+  const cli::Scratch scratch;
+  const std::filesystem::path path = scratch.path() / "text";
+  Terminal terminal("a temporary file", path.string());
+  print(terminal);
+  terminal.finish();
+  std::ifstream file(path, std::ios::binary);
+  return {std::istreambuf_iterator<char>(file), {}};
 }
 
 }  // namespace dsys::screen

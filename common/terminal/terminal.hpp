@@ -5,6 +5,7 @@
 #include "common/os/atomic_file.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -63,5 +64,13 @@ class Terminal {
   std::optional<GrowingFile> file_{};  // none: standard output
   std::string buffer_;
 };
+
+// Writes "dsys: LINE" to standard error, with control characters escaped. The line is wrapped if
+// standard error is a terminal.
+void complain(std::string_view line);
+
+// Returns what `print` writes to an 80-column terminal without color. Throws UsageError if no
+// temporary file can be created.
+std::string printed(const std::function<void(Terminal& terminal)>& print);
 
 }  // namespace dsys::screen
