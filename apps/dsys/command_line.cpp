@@ -1,6 +1,6 @@
 #include "apps/dsys/command_line.hpp"
 
-#include "common/grading/classroom/class_folder.hpp"
+#include "common/grading/class_folder.hpp"
 #include "apps/dsys/commands/completion.hpp"
 #include "apps/dsys/problem_aliases.hpp"
 #include "apps/dsys/commands/grade.hpp"

@@ -2,7 +2,7 @@
 
 #include "common/node_protocol/program.hpp"
 #include "common/starter_kits/kit.hpp"
-#include "apps/dsys/output/diagrams.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"

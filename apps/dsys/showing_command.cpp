@@ -1,13 +1,13 @@
 #include "apps/dsys/showing_command.hpp"
 
 #include "common/narration/counterexample_printer.hpp"
-#include "apps/dsys/output/diagrams.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "apps/dsys/commands/play.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/narration/run_report.hpp"
 #include "apps/dsys/run_options.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
-#include "common/problem/scenario_file.hpp"
+#include "apps/dsys/scenario_file.hpp"
 #include "common/core/error.hpp"
 #include "common/terminal/paging.hpp"
 

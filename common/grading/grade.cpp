@@ -1,6 +1,6 @@
 #include "common/grading/grade.hpp"
 
-#include "common/grading/watch.hpp"
+#include "apps/dsys/folder_watcher.hpp"
 #include "common/starter_kits/kit.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/narration/run_report.hpp"

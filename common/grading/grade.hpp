@@ -1,8 +1,8 @@
 // The pieces of `grade`: a graded program, its stories, and its forms for other tools.
 #pragma once
 
-#include "apps/dsys/output/diagrams.hpp"
-#include "common/fault_injection/shrunk_run.hpp"
+#include "common/visualizer/diagrams.hpp"
+#include "common/narration/shrunk_run.hpp"
 #include "apps/dsys/verbs.hpp"
 #include "common/grading/scoring.hpp"
 

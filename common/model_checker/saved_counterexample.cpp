@@ -3,7 +3,7 @@
 #include "common/node_protocol/value_reader.hpp"
 #include "common/narration/counterexample_printer.hpp"
 #include "common/formats/json.hpp"
-#include "apps/dsys/output/diagrams.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"

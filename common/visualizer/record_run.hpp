@@ -3,7 +3,7 @@
 
 #include "common/visualizer/recorder.hpp"
 #include "common/visualizer/recording.hpp"
-#include "common/model_checker/game.hpp"
+#include "common/problem/game.hpp"
 #include "common/problem/problem.hpp"
 #include "common/narration/flaw_story.hpp"
 

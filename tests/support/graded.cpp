@@ -3,7 +3,7 @@
 #include "tests/support/graded.hpp"
 
 #include "common/grading/grade.hpp"
-#include "common/fault_injection/shrunk_run.hpp"
+#include "common/narration/shrunk_run.hpp"
 #include "common/grading/scoring.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/support/written.hpp"

@@ -1,6 +1,6 @@
 #include "common/narration/counterexample_printer.hpp"
 #include "common/narration/flaw_story_printer.hpp"
-#include "apps/dsys/output/diagrams.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/model_checker/saved_counterexample.hpp"

@@ -1,6 +1,6 @@
 #include "common/study/progress_tracking.hpp"
 #include "common/narration/run_report.hpp"
-#include "common/problem/scenario_file.hpp"
+#include "apps/dsys/scenario_file.hpp"
 #include "common/narration/story_printer.hpp"
 #include "apps/dsys/verbs.hpp"
 #include "common/narration/verdict_printer.hpp"

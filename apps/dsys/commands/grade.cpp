@@ -1,9 +1,9 @@
 #include "apps/dsys/commands/grade.hpp"
 
 #include "common/grading/classroom/grade_class.hpp"
-#include "apps/dsys/output/diagrams.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "apps/dsys/run_options.hpp"
-#include "common/problem/scenario_file.hpp"
+#include "apps/dsys/scenario_file.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"

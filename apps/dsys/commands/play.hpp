@@ -1,7 +1,7 @@
 // `dsys PROBLEM play`: the learner is the network.
 #pragma once
 
-#include "apps/dsys/output/diagrams.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "apps/dsys/verbs.hpp"
 
 #include <string>

@@ -1,7 +1,7 @@
 // `grade` of a whole class: each student's program in a copy and a sandbox of its own.
 #pragma once
 
-#include "common/grading/classroom/class_folder.hpp"
+#include "common/grading/class_folder.hpp"
 #include "common/grading/grade.hpp"
 #include "common/os/sandbox.hpp"
 

@@ -1,6 +1,6 @@
 // Four protocols over one bank: what they cost, and what becomes of a transfer whenever power
 // fails.
-#include "apps/dsys/output/fault_sweep_report.hpp"
+#include "common/narration/fault_sweep_report.hpp"
 #include "common/terminal/terminal.hpp"
 #include "problems/transactions/commands/commands.hpp"
 #include "problems/transactions/harness/parts.hpp"

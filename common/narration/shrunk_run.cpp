@@ -1,4 +1,4 @@
-#include "common/fault_injection/shrunk_run.hpp"
+#include "common/narration/shrunk_run.hpp"
 
 #include "common/narration/run_report.hpp"
 #include "common/core/assert.hpp"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/fault_injection/fault_sweep.hpp"
-#include "apps/dsys/output/failure_summary.hpp"
+#include "common/narration/failure_summary.hpp"
 #include "apps/dsys/output/check_progress.hpp"
 
 #include <cstddef>

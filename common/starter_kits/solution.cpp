@@ -1,4 +1,4 @@
-#include "apps/dsys/commands/solution.hpp"
+#include "common/starter_kits/solution.hpp"
 
 #include "common/starter_kits/handlers.hpp"
 #include "common/starter_kits/kit.hpp"

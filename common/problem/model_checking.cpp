@@ -4,7 +4,7 @@
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/model_checker/game.hpp"
+#include "common/problem/game.hpp"
 #include "common/problem/problem.hpp"
 #include "common/model_checker/explorer.hpp"
 #include "common/trace/trace.hpp"

@@ -1,4 +1,4 @@
-#include "common/grading/classroom/class_folder.hpp"
+#include "common/grading/class_folder.hpp"
 
 #include "common/starter_kits/kit.hpp"
 #include "common/narration/run_report.hpp"

@@ -1,4 +1,4 @@
-#include "common/problem/scenario_file.hpp"
+#include "apps/dsys/scenario_file.hpp"
 
 #include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"

@@ -1,6 +1,6 @@
-#include "apps/dsys/output/failure_summary.hpp"
+#include "common/narration/failure_summary.hpp"
 
-#include "apps/dsys/output/diagrams.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "common/narration/run_report.hpp"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-#include "apps/dsys/output/fault_sweep_report.hpp"
+#include "common/narration/fault_sweep_report.hpp"
 
 #include "common/narration/run_report.hpp"
 #include "common/os/parallel_for.hpp"

@@ -1,4 +1,4 @@
-#include "apps/dsys/output/diagrams.hpp"
+#include "common/visualizer/diagrams.hpp"
 
 #include "common/grading/grade.hpp"
 #include "common/narration/run_report.hpp"

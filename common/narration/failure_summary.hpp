@@ -1,7 +1,7 @@
 // A run that broke something, as `check` keeps it and tells of it.
 #pragma once
 
-#include "common/fault_injection/shrunk_run.hpp"
+#include "common/narration/shrunk_run.hpp"
 #include "apps/dsys/verbs.hpp"
 #include "common/visualizer/recording.hpp"
 

@@ -1,4 +1,4 @@
-#include "common/grading/watch.hpp"
+#include "apps/dsys/folder_watcher.hpp"
 
 #include "common/os/worker_process.hpp"
 #include "common/starter_kits/kit.hpp"
