@@ -1,20 +1,23 @@
 #include "apps/dsys/command_line.hpp"
 
-#include "common/grading/class_folder.hpp"
 #include "apps/dsys/commands/completion.hpp"
-#include "apps/dsys/problem_aliases.hpp"
 #include "apps/dsys/commands/grade.hpp"
-#include "common/starter_kits/kit.hpp"
 #include "apps/dsys/commands/manual.hpp"
+#include "apps/dsys/planned_problem.hpp"
+#include "apps/dsys/problem_aliases.hpp"
 #include "apps/dsys/problem_command.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/os/shell_quoting.hpp"
 #include "apps/dsys/study_command.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/grading/class_folder.hpp"
+#include "common/os/shell_quoting.hpp"
+#include "common/problem/problem.hpp"
+#include "common/starter_kits/kit.hpp"
 #include "common/terminal/folding.hpp"
 #include "common/terminal/paging.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -24,6 +27,7 @@
 #include <filesystem>
 #include <new>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -38,7 +42,7 @@ int list_problems_command(std::span<const PlannedProblem> problems, const Words&
   bool json = false;
   app.add_flag("--json", json, "one JSON document");
   parse(app, "dsys list", words);
-  Terminal terminal;
+  screen::Terminal terminal;
   const screen::Paging paging(terminal, !json);
   return finished(terminal, list_problems(problems, json, terminal));
 }
@@ -48,7 +52,7 @@ int progress_command(std::span<const PlannedProblem> problems, const Words& word
   bool json = false;
   app.add_flag("--json", json, "one JSON document");
   parse(app, "dsys progress", words);
-  Terminal terminal;
+  screen::Terminal terminal;
   const screen::Paging paging(terminal, !json);
   return finished(terminal, show_progress(problems, json, terminal));
 }
@@ -67,7 +71,7 @@ int doctor_command(const Extras& extras, const Words& words) {
   app.add_flag("--json", json, "one JSON document");
   parse(app, "dsys doctor", words);
   if (extras.doctor == nullptr) refuse_left_out("doctor");
-  Terminal terminal;
+  screen::Terminal terminal;
   return finished(terminal, extras.doctor(json, terminal));
 }
 
@@ -113,7 +117,7 @@ const PlannedProblem& problem_named(std::span<const PlannedProblem> problems,
 }
 
 int plan_of_problems(std::span<const PlannedProblem> problems, const Words& words) {
-  return plan_command(problems, words, [&](const std::string& word) -> const Problem& {
+  return plan_command(problems, words, [&](const std::string& word) -> const problem::Problem& {
     const std::string_view meant = problem_with(word);
     return problem_named(problems, meant.empty() ? word : std::string(meant)).problem();
   });
@@ -125,7 +129,7 @@ int help(std::span<const PlannedProblem> problems, Words topic) {
   if (topic.empty()) return list_problems_command(problems, {});
   if (const auto name = problem_with(topic[0]); !name.empty()) topic[0] = name;
   if (find_problem(problems, topic[0]) != nullptr) {
-    const Problem& problem = problem_named(problems, topic[0]).problem();
+    const problem::Problem& problem = problem_named(problems, topic[0]).problem();
     topic.erase(topic.begin());
     return help_command(problem, topic);
   }
@@ -159,7 +163,7 @@ int grade_folder(std::span<const PlannedProblem> problems, const Words& words) {
     std::error_code ignored;
     return !std::filesystem::is_directory(word, ignored);
   });
-  if (const auto problem = commonest_problem(folders)) {
+  if (const auto problem = grading::commonest_problem(folders)) {
     return grade_command(problem_named(problems, *problem).problem(), words);
   }
   const auto first = [&](const auto& is_it) {
@@ -173,12 +177,12 @@ int grade_folder(std::span<const PlannedProblem> problems, const Words& words) {
       return word.find_first_not_of("0123456789") != std::string::npos && !word.starts_with('-');
     });
   }
-  const Kit kit = read_kit(folder.empty() ? "." : folder);
+  const starter_kits::Kit kit = starter_kits::read_kit(folder.empty() ? "." : folder);
   return grade_command(problem_named(problems, kit.problem).problem(), words);
 }
 
 int completion_command(const Commands& commands, const Words& words) {
-  Terminal terminal;
+  screen::Terminal terminal;
   if (!words.empty() && words[0] == "--of") {  // whatever follows is no option of this command
     const Words typed(words.begin() + 1, words.end());
     return finished(terminal, print_completions(commands, typed, terminal));
@@ -202,7 +206,7 @@ int manual_command(const Commands& commands, const Words& words) {
       ->type_name("DIR")
       ->required();
   parse(app, "dsys manual", words);
-  Terminal terminal;
+  screen::Terminal terminal;
   return finished(terminal, write_manual(commands, folder, terminal));
 }
 
@@ -228,7 +232,7 @@ void refuse_with_problem(std::span<const PlannedProblem> problems, const Words& 
   std::vector<std::string> commands;
   for (const PlannedProblem& one : problems) {
     if (one.problem == nullptr) continue;
-    const Problem& problem = one.problem();
+    const problem::Problem& problem = one.problem();
     if (find_own_verb(problem, words[0]) != nullptr) {
       commands.push_back(fmt::format("`dsys {} {}`", one.name, words[0]));
     } else if ((words[0] == "break" && find_flaw(problem, second) != nullptr) ||
@@ -261,7 +265,7 @@ int command_of_problem(std::span<const PlannedProblem> problems, Words words) {
   if (!meant) return status;
   // At the end, where a pager does not push it off the screen.
   for (std::string& word : words) word = shell_word(word);
-  complain(fmt::format("that was `dsys {}`", fmt::join(words, " ")));
+  screen::complain(fmt::format("that was `dsys {}`", fmt::join(words, " ")));
   return status;
 }
 
@@ -310,7 +314,7 @@ int answer(std::span<const PlannedProblem> problems, const Extras& extras, Words
   try {
     return dispatch(problems, extras, std::move(words));
   } catch (const Answered& answered) {
-    Terminal terminal;
+    screen::Terminal terminal;
     const screen::Paging paging(terminal);
     terminal.line(screen::fitted(answered.text.substr(0, answered.text.find_last_not_of('\n') + 1),
                                  terminal.width()));
@@ -324,13 +328,14 @@ int run_command_line(std::span<const PlannedProblem> problems, const Extras& ext
   try {
     return answer(problems, extras, std::move(words));
   } catch (const UsageError& error) {
-    complain(error.what());
+    screen::complain(error.what());
     return exit_usage;
   } catch (const NotJudged& error) {
-    complain(fmt::format("not judged: {}; try again when the machine is less busy", error.what()));
+    screen::complain(
+        fmt::format("not judged: {}; try again when the machine is less busy", error.what()));
     return exit_not_judged;
   } catch (const std::bad_alloc&) {
-    complain("too little memory for this command; give it more, or ask for less");
+    screen::complain("too little memory for this command; give it more, or ask for less");
     return exit_not_judged;
   }
 }

@@ -2,7 +2,8 @@
 #pragma once
 
 #include "apps/dsys/parsing.hpp"
-#include "apps/dsys/verbs.hpp"
+#include "apps/dsys/planned_problem.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <span>
 #include <string_view>
@@ -15,7 +16,7 @@ using Command = int (*)(Words words);
 // The commands that a build may leave out; they are null then. And which build it is.
 struct Extras {
   Command history = nullptr;
-  int (*doctor)(bool json, Terminal& terminal) = nullptr;
+  int (*doctor)(bool json, screen::Terminal& terminal) = nullptr;
   std::string_view version{};  // 0.1.0 (commit f74ef2f)
 };
 

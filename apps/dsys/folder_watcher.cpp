@@ -1,21 +1,25 @@
 #include "apps/dsys/folder_watcher.hpp"
 
+#include "common/core/error.hpp"
+#include "common/grading/scoring.hpp"
+#include "common/os/text_file.hpp"
 #include "common/os/worker_process.hpp"
 #include "common/starter_kits/kit.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/core/error.hpp"
-#include "common/os/text_file.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <cstdio>
 #include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <string_view>
+#include <system_error>
 #include <thread>
 #include <utility>
 
@@ -36,7 +40,7 @@ Changes changes_in(const std::string& directory) {
   std::error_code ignored;
   files::recursive_directory_iterator walk(directory, ignored);
   for (; walk != files::recursive_directory_iterator(); walk.increment(ignored)) {
-    if (is_by_product(walk->path().filename().string())) {
+    if (starter_kits::is_by_product(walk->path().filename().string())) {
       walk.disable_recursion_pending();
     } else if (walk->is_regular_file(ignored)) {
       changes[walk->path().string()] = walk->last_write_time(ignored);
@@ -108,7 +112,7 @@ Attempt attempt_grade(const std::string& directory, const WatchedGrade& grade, S
 }  // namespace
 
 void grade_on_change(const std::string& directory, const WatchedGrade& grade) {
-  Terminal terminal;
+  screen::Terminal terminal;
   Sources sources;
   std::set<std::string> written;  // during the last grade
   while (true) {

@@ -1,7 +1,8 @@
 // The program: parse, call, exit status.
+#include "apps/dsys/command_line.hpp"
 #include "apps/dsys/problems.hpp"
 #include "apps/dsys/version.hpp"
-#include "apps/dsys/command_line.hpp"
+#include "common/core/exit_status.hpp"
 
 #include <csignal>
 #include <cstdio>
@@ -42,6 +43,6 @@ int main(int count, char** words) {
     return dsys::cli::run_command_line(dsys::all_problems(), extras, arguments);
   } catch (const std::exception& error) {
     (void)std::fprintf(stderr, "dsys: internal error: %s; please report this.\n", error.what());
-    return dsys::cli::exit_internal;
+    return dsys::exit_internal;
   }
 }

@@ -78,7 +78,7 @@ void parse(CLI::App& app, const std::string& name, Words words) {
   }
 }
 
-int finished(Terminal& terminal, int status) {
+int finished(screen::Terminal& terminal, int status) {
   terminal.finish();
   return status;
 }

@@ -1,7 +1,7 @@
 // Words of the command line turned into options, by CLI11, with complaints in one line of ours.
 #pragma once
 
-#include "apps/dsys/names.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <cstdint>
 #include <limits>
@@ -27,6 +27,6 @@ struct Answered {
 void parse(CLI::App& app, const std::string& name, Words words);
 
 // Writes what is left, and gives the status.
-int finished(Terminal& terminal, int status);
+int finished(screen::Terminal& terminal, int status);
 
 }  // namespace dsys::cli

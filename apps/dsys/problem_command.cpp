@@ -1,18 +1,24 @@
 #include "apps/dsys/problem_command.hpp"
 
 #include "apps/dsys/commands/grade.hpp"
-#include "common/visualizer/diagrams.hpp"
+#include "apps/dsys/live_verbs.hpp"
 #include "apps/dsys/run_options.hpp"
 #include "apps/dsys/scenario_file.hpp"
 #include "apps/dsys/showing_command.hpp"
-#include "common/starter_kits/solution.hpp"
 #include "apps/dsys/study_command.hpp"
 #include "apps/dsys/usage.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
 #include "common/problem/scenario_text.hpp"
+#include "common/starter_kits/kit_writer.hpp"
+#include "common/starter_kits/solution.hpp"
 #include "common/terminal/paging.hpp"
+#include "common/terminal/terminal.hpp"
+#include "common/visualizer/diagrams.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,9 +26,7 @@
 
 #include <algorithm>
 #include <array>
-#include <cstddef>
-#include <cstdint>
-#include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -53,12 +57,12 @@ void choose_seeds_or_searches(const CLI::App& app, CheckOptions& options) {
   const bool names_exploration = app.count("--explore") > 0;
   options.runs_seeds = names_seeds || !names_exploration;
   // A program is explored when that is asked for: not each carries its state in its answers.
-  const bool runs_program = is_program(options.implementation);
+  const bool runs_program = problem::is_program(options.implementation);
   const bool only_runs = names_seeds || runs_program || options.every_fault;
   if (only_runs && !names_exploration) options.exploration.clear();
 }
 
-int check_command(const Problem& problem, const Words& words) {
+int check_command(const problem::Problem& problem, const Words& words) {
   CLI::App app{
       fmt::format("Runs many seeds of the scenarios of {}, and tries every order of events in its "
                   "explorations. "
@@ -88,11 +92,11 @@ int check_command(const Problem& problem, const Words& words) {
                "an exploration tells nodes apart that play the same part");
   add_verdicts_flag(app, options.verdicts, "in how many seeds each witness was seen");
   app.add_flag("--json", options.json, "one JSON document");
-  Pictures pictures;
-  pictures.add_to(app);
+  page::Pictures pictures;
+  add_diagram_options(app, pictures);
   parse(app, fmt::format("dsys {} check", problem.name), words);
   pictures.settle(options.json);
-  Terminal terminal;
+  screen::Terminal terminal;
   player.yield_scenario_file(options.scenario);
   const auto implementation = player.named(problem, app, options.scenario, terminal);
   if (!implementation) return finished(terminal, exit_violation);
@@ -105,13 +109,13 @@ int check_command(const Problem& problem, const Words& words) {
   options.jobs = jobs_of(jobs);
   options.limits.jobs = options.jobs;
   options.limits.memory = parse_whole("--memory", memory, 1, 1'000'000) * 1'000'000;
-  const Problem checked = with_scenario_file(problem, options.scenario);
+  const problem::Problem checked = with_scenario_file(problem, options.scenario);
   return finished(terminal, pictures.are_wanted()
                                 ? check_and_draw(checked, options, pictures, terminal)
                                 : check_problem(checked, options, terminal));
 }
 
-int read_command(const Problem& problem, const Words& words) {
+int read_command(const problem::Problem& problem, const Words& words) {
   CLI::App app{fmt::format("Prints the study reading of {}.", problem.title)};
   ReadOptions options;
   app.add_option("--section", options.section, "one section, by the start of its head")
@@ -119,22 +123,22 @@ int read_command(const Problem& problem, const Words& words) {
   app.add_flag("--list", options.list, "list the sections");
   app.add_flag("--plain", options.plain, "no colour, no box characters, no pager");
   parse(app, fmt::format("dsys {} read", problem.name), words);
-  Terminal terminal;
+  screen::Terminal terminal;
   return finished(terminal, read_study_text(problem, options, terminal));
 }
 
-int protocol_command(const Problem& problem, const Words& words) {
+int protocol_command(const problem::Problem& problem, const Words& words) {
   CLI::App app{fmt::format("Prints what a program that plays a {} of {} exchanges with the world.",
                            problem.role, problem.name)};
   bool json = false;
   app.add_flag("--json", json, "one JSON document");
   parse(app, fmt::format("dsys {} protocol", problem.name), words);
-  Terminal terminal;
+  screen::Terminal terminal;
   const screen::Paging paging(terminal, !json);
   return finished(terminal, print_protocol(problem, json, terminal));
 }
 
-int node_command(const Problem& problem, const Words& words) {
+int node_command(const problem::Problem& problem, const Words& words) {
   CLI::App app{fmt::format(
       "Speaks the node protocol on standard input and output: a {} of {}, the reference or a flaw.",
       problem.role, problem.name)};
@@ -144,33 +148,35 @@ int node_command(const Problem& problem, const Words& words) {
   return serve_node(problem, flaw);
 }
 
-int start_command(const Problem& problem, const Words& words) {
+int start_command(const problem::Problem& problem, const Words& words) {
   CLI::App app{fmt::format("Writes a starter kit for {} into a new folder.", problem.name)};
-  StartOptions options;
+  starter_kits::StartOptions options;
   app.add_option("dir", options.directory, "the folder to make")->type_name("DIR")->required();
   app.add_option("--lang", options.language,
-                 fmt::format("one of {}; {} if it is not given", fmt::join(kit_languages(), ", "),
-                             options.language))
+                 fmt::format("one of {}; {} if it is not given",
+                             fmt::join(starter_kits::kit_languages(), ", "), options.language))
       ->type_name("LANG");
   parse(app, fmt::format("dsys {} start", problem.name), words);
-  Terminal terminal;
-  return finished(terminal, start_kit(problem, options, terminal));
+  screen::Terminal terminal;
+  starter_kits::start_kit(problem, options, terminal);
+  return finished(terminal, exit_fine);
 }
 
-int solution_command(const Problem& problem, const Words& words) {
+int solution_command(const problem::Problem& problem, const Words& words) {
   CLI::App app{"Shows a program with 100 points beside yours, handler by handler."};
-  SolutionOptions options;
+  starter_kits::SolutionOptions options;
   app.add_option("dir", options.directory, "the folder of yours")->type_name("DIR");
   app.add_option("--handler", options.handler, "only this one")->type_name("NAME");
   app.add_option("--lang", options.language, "in this language, not in yours")->type_name("LANG");
   app.add_flag("--whole", options.whole, "only its file, as it is")->excludes("--handler");
   app.add_flag("--anyway", options.anyway, "also before you have 100 points");
   parse(app, fmt::format("dsys {} solution", problem.name), words);
-  Terminal terminal;
-  return finished(terminal, show_solution(problem, options, terminal));
+  screen::Terminal terminal;
+  starter_kits::show_solution(problem, options, terminal);
+  return finished(terminal, exit_fine);
 }
 
-int list_command(const Problem& problem, const LiveVerbs* live, const Words& words) {
+int list_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
   CLI::App app{fmt::format("Lists the scenarios, properties and flaws of {}.", problem.title)};
   bool json = false;
   app.add_flag("--json", json, "one JSON document");
@@ -183,7 +189,7 @@ int list_command(const Problem& problem, const LiveVerbs* live, const Words& wor
   EngineWords engine;
   engine.add_to(app, problem, words);
   parse(app, fmt::format("dsys {} list", problem.name), words);
-  Terminal terminal;
+  screen::Terminal terminal;
   const screen::Paging paging(terminal, !json);
   if (text || app.count("--scenario") > 0) {
     terminal.part(problem::scenario_text(
@@ -195,15 +201,15 @@ int list_command(const Problem& problem, const LiveVerbs* live, const Words& wor
   return finished(terminal, EngineWords::built_in(live).list(engine.options, json, terminal));
 }
 
-template <int (*command)(const Problem& problem, const Words& words)>
-int without_engine(const Problem& problem, const LiveVerbs* /*live*/, const Words& words) {
+template <int (*command)(const problem::Problem& problem, const Words& words)>
+int without_engine(const problem::Problem& problem, const LiveVerbs* /*live*/, const Words& words) {
   EngineWords::refuse(problem, words);
   return command(problem, words);
 }
 
 struct Verb {
   std::string_view name;
-  int (*command)(const Problem& problem, const LiveVerbs* live, const Words& words);
+  int (*command)(const problem::Problem& problem, const LiveVerbs* live, const Words& words);
   std::string_view summary;
 };
 
@@ -225,7 +231,8 @@ constexpr std::array<Verb, 13> verbs{
      {"node", without_engine<node_command>, "speak the node protocol: the reference, or a flaw"},
      {"list", list_command, "the scenarios, properties and flaws"}}};
 
-constexpr std::array<std::pair<std::string_view, int (*)(const Problem&, Terminal&)>, 6>
+constexpr std::array<
+    std::pair<std::string_view, int (*)(const problem::Problem&, screen::Terminal&)>, 6>
     help_topics{{{"faults", print_faults_help},
                  {"scripts", print_faults_help},
                  {"scenarios", print_scenarios_help},
@@ -233,10 +240,10 @@ constexpr std::array<std::pair<std::string_view, int (*)(const Problem&, Termina
                  {"talks", print_talks_help},
                  {"cast", print_cast_help}}};
 
-std::string own_demo_help(const Problem& problem) {
+std::string own_demo_help(const problem::Problem& problem) {
   if (!problem.own_demo || problem.own_demo->options.empty()) return {};
   std::string text = fmt::format("\nOptions of `dsys {}` alone:\n", problem.name);
-  for (const OwnOption& option : problem.own_demo->options) {
+  for (const problem::OwnOption& option : problem.own_demo->options) {
     std::string help(option.help);
     std::replace(help.begin(), help.end(), '\n', ' ');
     text += fmt::format("  {:<20}  {}\n", fmt::format("{} {}", option.flag, option.value), help);
@@ -244,11 +251,11 @@ std::string own_demo_help(const Problem& problem) {
   return text;
 }
 
-std::string problem_help(const Problem& problem) {
+std::string problem_help(const problem::Problem& problem) {
   std::string text =
       fmt::format("{}\n\nUsage: dsys {} [VERB] [OPTIONS]\n\n", problem.title, problem.name);
   for (const Verb& verb : verbs) text += fmt::format("  {:<9}  {}\n", verb.name, verb.summary);
-  for (const OwnVerb& verb : problem.own_verbs) {
+  for (const problem::OwnVerb& verb : problem.own_verbs) {
     text += fmt::format("  {:<9}  {}\n", verb.name, verb.summary);
   }
   return text + own_demo_help(problem) +
@@ -266,7 +273,7 @@ const Verb* verb_named(std::string_view word) {
 }
 
 // Says what the word is, if it is anything, and how it is used.
-[[noreturn]] void refuse_verb(const Problem& problem, const std::string& word) {
+[[noreturn]] void refuse_verb(const problem::Problem& problem, const std::string& word) {
   if (find_scenario(problem, word) != nullptr) {
     throw UsageError(fmt::format("{}: is a scenario; `dsys {} demo {}` runs it", in_quotes(word),
                                  problem.name, word));
@@ -281,15 +288,15 @@ const Verb* verb_named(std::string_view word) {
         fmt::format("plan: stands first, with the days: `dsys plan 3 {}`", problem.name));
   }
   std::vector<std::string_view> names = names_of(verbs, &Verb::name);
-  for (const OwnVerb& verb : problem.own_verbs) names.push_back(verb.name);
+  for (const problem::OwnVerb& verb : problem.own_verbs) names.push_back(verb.name);
   throw UsageError(fmt::format("{}: {} has no such verb; {}", in_quotes(word), problem.name,
                                right_name(word, names)));
 }
 
-int call_verb(const Problem& problem, const LiveVerbs* live, const std::string& word,
+int call_verb(const problem::Problem& problem, const LiveVerbs* live, const std::string& word,
               const Words& words) {
   if (const Verb* const verb = verb_named(word)) return verb->command(problem, live, words);
-  if (const OwnVerb* const own = find_own_verb(problem, word)) {
+  if (const problem::OwnVerb* const own = find_own_verb(problem, word)) {
     return own_verb_command(problem, *own, words);
   }
   refuse_verb(problem, word);
@@ -301,13 +308,13 @@ bool is_verb(std::string_view word) {
   return verb_named(word) != nullptr;
 }
 
-std::vector<VerbSummary> verb_summaries(const Problem& problem) {
+std::vector<VerbSummary> verb_summaries(const problem::Problem& problem) {
   std::vector<VerbSummary> all;
   const auto add = [&](const auto& verb) {
     all.push_back({std::string(verb.name), std::string(verb.summary)});
   };
   for (const Verb& verb : verbs) add(verb);
-  for (const OwnVerb& verb : problem.own_verbs) add(verb);
+  for (const problem::OwnVerb& verb : problem.own_verbs) add(verb);
   return all;
 }
 
@@ -318,18 +325,18 @@ std::vector<std::string_view> help_topic_names() {
   return names;
 }
 
-int help_command(const Problem& problem, const Words& topic) {
+int help_command(const problem::Problem& problem, const Words& topic) {
   if (topic.empty()) throw Answered{problem_help(problem)};
   for (const auto& [name, print] : help_topics) {
     if (name != topic[0]) continue;
-    Terminal terminal;
+    screen::Terminal terminal;
     const screen::Paging paging(terminal);
     return finished(terminal, print(problem, terminal));
   }
   return call_verb(problem, nullptr, topic[0], {"--help"});
 }
 
-int problem_command(const Problem& problem, const LiveVerbs* live, Words words) {
+int problem_command(const problem::Problem& problem, const LiveVerbs* live, Words words) {
   const bool names_verb = !words.empty() && !words[0].starts_with('-');
   const bool asks = !words.empty() && (words[0] == "--help" || words[0] == "-h");
   if (asks) return help_command(problem, {});

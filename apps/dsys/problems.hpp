@@ -2,6 +2,7 @@
 #pragma once
 
 #include "apps/dsys/command_line.hpp"
+#include "apps/dsys/planned_problem.hpp"
 
 #include <vector>
 

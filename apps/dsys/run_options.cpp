@@ -1,20 +1,27 @@
 #include "apps/dsys/run_options.hpp"
 
-#include "common/node_protocol/program.hpp"
-#include "common/starter_kits/kit.hpp"
-#include "common/visualizer/diagrams.hpp"
+#include "apps/dsys/live_verbs.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/node_protocol/program.hpp"
+#include "common/problem/problem.hpp"
+#include "common/starter_kits/kit.hpp"
+#include "common/terminal/terminal.hpp"
+#include "common/visualizer/diagrams.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <CLI/CLI.hpp>
 
 #include <algorithm>
-#include <cstdint>
+#include <cstddef>
 #include <filesystem>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <system_error>
 #include <thread>
@@ -31,9 +38,9 @@ unsigned jobs_of(const std::string& word) {
   return std::min(jobs, bridge::runs_at_once_max());
 }
 
-void add_verdicts_flag(CLI::App& app, VerdictForm& form, const std::string& help) {
+void add_verdicts_flag(CLI::App& app, story::VerdictForm& form, const std::string& help) {
   app.add_flag_callback(
-      "--verdicts", [&form] { form = VerdictForm::each; }, help);
+      "--verdicts", [&form] { form = story::VerdictForm::each; }, help);
 }
 
 void RunWords::add_to(CLI::App& app, bool with_seed) {
@@ -77,7 +84,7 @@ check::RunOptions RunWords::options() const {
 }
 
 std::vector<std::string> RunWords::script_steps() const {
-  const bool has_none = std::find(script.begin(), script.end(), no_script) != script.end();
+  const bool has_none = std::find(script.begin(), script.end(), story::no_script) != script.end();
   std::error_code ignored;
   if (std::filesystem::is_regular_file(script.front(), ignored) && !has_none) {
     throw UsageError(fmt::format(
@@ -103,7 +110,7 @@ Duration RunWords::run_length() const {
   return *duration;
 }
 
-void EngineWords::add_to(CLI::App& app, const Problem& problem, const Words& words) {
+void EngineWords::add_to(CLI::App& app, const problem::Problem& problem, const Words& words) {
   if (problem.engine.empty()) return refuse(problem, words);
   app.add_option("--engine", options.engine,
                  fmt::format("{}: on a real one of its own, in real time", problem.engine))
@@ -137,7 +144,7 @@ const LiveVerbs& EngineWords::built_in(const LiveVerbs* live) {
       "adds them");
 }
 
-void EngineWords::refuse(const Problem& problem, const Words& words) {
+void EngineWords::refuse(const problem::Problem& problem, const Words& words) {
   for (const std::string& word : words) {
     const std::string option = word.substr(0, word.find('='));
     if (option != "--engine" && option != "--endpoints") continue;
@@ -153,30 +160,35 @@ void EngineWords::refuse(const Problem& problem, const Words& words) {
   }
 }
 
-void Pictures::add_to(CLI::App& app) {
+void add_diagram_options(CLI::App& app, page::Pictures& pictures) {
   const std::string group = "To look at";
-  app.add_option("--html", html, "write a page that steps through the run")
+  app.add_option("--html", pictures.html, "write a page that steps through the run")
       ->type_name("FILE")
       ->group(group);
-  app.add_option("--svg", svg, "write a picture, for a slide")->type_name("FILE")->group(group);
-  app.add_flag("--mermaid", mermaid, "print a sequence diagram, for a document")->group(group);
-  app.add_flag("--shiviz", shiviz, "print a log with vector clocks, for ShiViz")->group(group);
-  app.add_option("--from", from, "where these three begin: 300ms, or a step of the page")
+  app.add_option("--svg", pictures.svg, "write a picture, for a slide")
+      ->type_name("FILE")
+      ->group(group);
+  app.add_flag("--mermaid", pictures.mermaid, "print a sequence diagram, for a document")
+      ->group(group);
+  app.add_flag("--shiviz", pictures.shiviz, "print a log with vector clocks, for ShiViz")
+      ->group(group);
+  app.add_option("--from", pictures.from, "where these three begin: 300ms, or a step of the page")
       ->type_name("WHEN")
       ->group(group);
-  app.add_option("--to", to, "where they end")->type_name("WHEN")->group(group);
+  app.add_option("--to", pictures.to, "where they end")->type_name("WHEN")->group(group);
 }
 
-void PlayerWords::add_to(CLI::App& app, const Problem& problem) {
+void PlayerWords::add_to(CLI::App& app, const problem::Problem& problem) {
   app.add_option("what", place, "a scenario, or the folder of a program of yours")
       ->type_name("SCENARIO|DIR");
   app.add_option("--impl", implementation, "reference, flaw:NAME or exec:CMD")->type_name("IMPL");
   app.add_option("--exec", exec, "the command that runs a program of yours: as --impl exec:CMD")
       ->type_name("CMD");
   if (problem.alternatives.empty()) return;
-  app.add_option(std::string(problem.alternatives_flag), alternative,
-                 fmt::format("{}; without a scenario its own",
-                             fmt::join(names_of(problem.alternatives, &Alternative::name), ", ")))
+  app.add_option(
+         std::string(problem.alternatives_flag), alternative,
+         fmt::format("{}; without a scenario its own",
+                     fmt::join(names_of(problem.alternatives, &problem::Alternative::name), ", ")))
       ->type_name("NAME");
 }
 
@@ -187,8 +199,9 @@ void PlayerWords::yield_scenario_file(std::string& scenario) {
     scenario.swap(place);
 }
 
-std::optional<std::string> PlayerWords::named(const Problem& problem, const CLI::App& app,
-                                              std::string& scenario, Terminal& terminal) const {
+std::optional<std::string> PlayerWords::named(const problem::Problem& problem, const CLI::App& app,
+                                              std::string& scenario,
+                                              screen::Terminal& terminal) const {
   const bool names_scenario = !place.empty() && find_scenario(problem, place) != nullptr;
   if (names_scenario && !scenario.empty()) {
     throw UsageError(
@@ -203,7 +216,7 @@ std::optional<std::string> PlayerWords::named(const Problem& problem, const CLI:
                       "give one",
                       problem.alternatives_flag));
     }
-    const Alternative& named = alternative_named(problem, alternative);
+    const problem::Alternative& named = alternative_named(problem, alternative);
     if (scenario.empty()) scenario = named.scenario;
     return alternative;
   }
@@ -213,22 +226,22 @@ std::optional<std::string> PlayerWords::named(const Problem& problem, const CLI:
   if (app.count("--exec") > 0) return "exec:" + exec;
   if (!names_folder) return implementation;
   check_place(problem);
-  const BuiltProgram program = built_program(problem, place);
-  if (!program.complaint) return program.cast.word();
-  print_complaint(program, terminal);
+  const starter_kits::BuiltProgram program = starter_kits::built_program(problem, place);
+  if (!program.complaint) return program.implementation.word();
+  starter_kits::print_complaint(program, terminal);
   return std::nullopt;
 }
 
-void PlayerWords::check_place(const Problem& problem) const {
+void PlayerWords::check_place(const problem::Problem& problem) const {
   std::error_code ignored;
   if (std::filesystem::is_directory(place, ignored)) return;
   if (!problem.engine.empty() && place.starts_with(problem.engine)) {
     throw UsageError(fmt::format("{}: the real system is named by --engine {}", in_quotes(place),
                                  problem.engine));
   }
-  throw UsageError(fmt::format("{}: is neither a scenario of {} nor a folder; {}", in_quotes(place),
-                               problem.name,
-                               right_name(place, names_of(problem.scenarios, &Scenario::name))));
+  throw UsageError(fmt::format(
+      "{}: is neither a scenario of {} nor a folder; {}", in_quotes(place), problem.name,
+      right_name(place, names_of(problem.scenarios, &sim::Scenario::name))));
 }
 
 }  // namespace dsys::cli

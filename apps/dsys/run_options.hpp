@@ -1,8 +1,13 @@
 // The words that say what is run and who plays the nodes: alike in each verb that runs something.
 #pragma once
 
+#include "apps/dsys/live_verbs.hpp"
 #include "apps/dsys/parsing.hpp"
-#include "apps/dsys/verbs.hpp"
+#include "common/engines/engine_options.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
+#include "common/visualizer/diagrams.hpp"
 
 #include <optional>
 #include <string>
@@ -16,7 +21,7 @@ unsigned cores();
 // Of --jobs. The result does not depend on it: where the machine has less, it takes longer.
 unsigned jobs_of(const std::string& word);
 
-void add_verdicts_flag(CLI::App& app, VerdictForm& form, const std::string& help);
+void add_verdicts_flag(CLI::App& app, story::VerdictForm& form, const std::string& help);
 
 // The options of a run, as given.
 struct RunWords {
@@ -39,10 +44,10 @@ struct RunWords {
 
 // On which real system: --engine, --endpoints, and --metrics with a port.
 struct EngineWords {
-  EngineOptions options;
+  live::EngineOptions options;
 
   // Throws UsageError if the words name an engine, and the problem has none.
-  void add_to(CLI::App& app, const Problem& problem, const Words& words);
+  void add_to(CLI::App& app, const problem::Problem& problem, const Words& words);
 
   // Takes `--metrics PORT` out of the words: without a port it is a flag, which a scenario may
   // follow.
@@ -52,7 +57,7 @@ struct EngineWords {
   static const LiveVerbs& built_in(const LiveVerbs* live);
 
   // For a verb that knows virtual time only: throws UsageError if the words name an engine.
-  static void refuse(const Problem& problem, const Words& words);
+  static void refuse(const problem::Problem& problem, const Words& words);
 };
 
 // Who plays the nodes: a folder with its dsys.json, --exec, --impl, or an alternative of the
@@ -63,18 +68,20 @@ struct PlayerWords {
   std::string implementation = "reference";
   std::string alternative;
 
-  void add_to(CLI::App& app, const Problem& problem);
+  void add_to(CLI::App& app, const problem::Problem& problem);
 
   // If the word without an option is the file of a scenario, it becomes `scenario`.
   void yield_scenario_file(std::string& scenario);
 
   // Sorts out which of them was given. Gives --impl's word for it; nothing if a folder does not
   // build, which the terminal is told.
-  std::optional<std::string> named(const Problem& problem, const CLI::App& app,
-                                   std::string& scenario, Terminal& terminal) const;
+  std::optional<std::string> named(const problem::Problem& problem, const CLI::App& app,
+                                   std::string& scenario, screen::Terminal& terminal) const;
 
  private:
-  void check_place(const Problem& problem) const;
+  void check_place(const problem::Problem& problem) const;
 };
+
+void add_diagram_options(CLI::App& app, page::Pictures& pictures);
 
 }  // namespace dsys::cli

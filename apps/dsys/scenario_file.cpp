@@ -1,25 +1,30 @@
 #include "apps/dsys/scenario_file.hpp"
 
-#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
-#include "common/problem/scenario_text.hpp"
 #include "common/narration/watch.hpp"
-#include "common/grading/scoring.hpp"
+#include "common/os/shell_quoting.hpp"
 #include "common/os/text_file.hpp"
+#include "common/problem/problem.hpp"
+#include "common/problem/rubric.hpp"
+#include "common/problem/scenario_text.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <set>
+#include <string>
 #include <string_view>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 namespace dsys::cli {
 namespace {
@@ -52,11 +57,11 @@ std::string plain_lines(std::string_view text) {
   return printable(plain);
 }
 
-std::size_t checks_that_ask_for(std::string_view witness, const study::Rubric& rubric) {
+std::size_t checks_that_ask_for(std::string_view witness, const problem::Rubric& rubric) {
   std::size_t checks = 0;
-  for (const study::Stage& stage : rubric.stages) {
-    for (const study::Group& group : stage.groups) {
-      for (const study::Check& one : group.checks) {
+  for (const problem::Stage& stage : rubric.stages) {
+    for (const problem::Group& group : stage.groups) {
+      for (const problem::Check& one : group.checks) {
         checks += static_cast<std::size_t>(
             std::count(one.witnesses.begin(), one.witnesses.end(), witness));
       }
@@ -66,7 +71,7 @@ std::size_t checks_that_ask_for(std::string_view witness, const study::Rubric& r
 }
 
 // A grade needs a witness, and `demo` and `check` must show what a grade asks for.
-void add_witnesses(const Problem& problem, std::vector<std::string_view>& judged) {
+void add_witnesses(const problem::Problem& problem, std::vector<std::string_view>& judged) {
   const auto is_asked_for = [&](std::string_view id) {
     return checks_that_ask_for(id, problem.rubric) > 0;
   };
@@ -76,7 +81,8 @@ void add_witnesses(const Problem& problem, std::vector<std::string_view>& judged
   }
 }
 
-std::vector<Scenario> scenarios_in_file(const Problem& problem, const std::string& path) {
+std::vector<sim::Scenario> scenarios_in_file(const problem::Problem& problem,
+                                             const std::string& path) {
   constexpr std::size_t size_max = 1'000'000;
   const auto text = study::text_of_file(path, size_max);
   if (!text || text->size() > size_max) {
@@ -90,7 +96,7 @@ std::vector<Scenario> scenarios_in_file(const Problem& problem, const std::strin
     throw UsageError(fmt::format(
         "{}: has no line `scenario NAME: what happens`; see `dsys help scenarios`", file));
   }
-  for (Scenario& one : all) {
+  for (sim::Scenario& one : all) {
     check_written(problem, one);
     (void)story::Watch(problem, one);
     add_witnesses(problem, one.properties);
@@ -103,7 +109,7 @@ std::vector<Scenario> scenarios_in_file(const Problem& problem, const std::strin
 
 // --- In a grade ---
 
-[[noreturn]] void refuse_to_grade(const Problem& problem, const Scenario& scenario,
+[[noreturn]] void refuse_to_grade(const problem::Problem& problem, const sim::Scenario& scenario,
                                   std::uint64_t seed, std::string_view why) {
   scenario.source->front().refuse(
       fmt::format("cannot be graded, as {}: dsys {} demo --scenario {} --seed {}", why,
@@ -111,11 +117,12 @@ std::vector<Scenario> scenarios_in_file(const Problem& problem, const std::strin
 }
 
 // Its witnesses that the reference shows with every seed of a grade.
-std::vector<std::string_view> shown_by_reference(const Problem& problem, const Scenario& scenario) {
-  RunRequest request{.scenario = std::string(scenario.name),
-                     .properties = judged_in(problem, scenario)};
+std::vector<std::string_view> shown_by_reference(const problem::Problem& problem,
+                                                 const sim::Scenario& scenario) {
+  problem::RunRequest request{.scenario = std::string(scenario.name),
+                              .properties = judged_in(problem, scenario)};
   std::vector<std::string_view> witnesses = request.properties;
-  for (std::uint64_t& seed = request.options.seed; seed <= study::seeds_of_grading; ++seed) {
+  for (std::uint64_t& seed = request.options.seed; seed <= problem::seeds_of_grading; ++seed) {
     const check::RunResult result = problem.run(request).result;
     const auto refuse = [&](std::string_view why) {
       refuse_to_grade(problem, scenario, seed, why);
@@ -134,7 +141,7 @@ std::vector<std::string_view> shown_by_reference(const Problem& problem, const S
   return witnesses;
 }
 
-check::RunResult idle_run(const Problem& problem, const Scenario& scenario,
+check::RunResult idle_run(const problem::Problem& problem, const sim::Scenario& scenario,
                           const std::vector<std::string_view>& ids) {
   const Implementation idle([](NodeId /*self*/, const Value& /*config*/) -> NodeFactory {
     return [] { return std::make_unique<IdleNode>(); };
@@ -146,10 +153,10 @@ check::RunResult idle_run(const Problem& problem, const Scenario& scenario,
 // Whoever does nothing earns nothing. So one witness must be seen: of those that tell the reference
 // from idle nodes, the one that the problem's own grade asks for most, as any right program shows
 // it.
-study::Check own_check(const Problem& problem, const Scenario& scenario) {
-  study::Check made{.points = scenario.points,
-                    .properties = judged_in(problem, scenario),
-                    .scenarios = {scenario.name}};
+problem::Check own_check(const problem::Problem& problem, const sim::Scenario& scenario) {
+  problem::Check made{.points = scenario.points,
+                      .properties = judged_in(problem, scenario),
+                      .scenarios = {scenario.name}};
   std::erase_if(made.properties, [&](std::string_view id) {
     return property_named(problem, id).kind == check::PropertyKind::sometimes;
   });
@@ -171,7 +178,7 @@ study::Check own_check(const Problem& problem, const Scenario& scenario) {
 
 }  // namespace
 
-bool names_scenario_file(const Problem& problem, const std::string& word) {
+bool names_scenario_file(const problem::Problem& problem, const std::string& word) {
   if (word.empty() || find_scenario(problem, word) != nullptr) return false;
   const std::string path = file_named_by(word);
   // A dot is in ids too, but those end with a number.
@@ -179,21 +186,22 @@ bool names_scenario_file(const Problem& problem, const std::string& word) {
   return is_file_there(path) || has_extension || path.find('/') != std::string::npos;
 }
 
-Problem with_scenario_file(Problem problem, const std::string& word) {
+problem::Problem with_scenario_file(problem::Problem problem, const std::string& word) {
   if (!names_scenario_file(problem, word)) return problem;
   const std::string path = file_named_by(word);
-  const auto is_of_it = [&](const Scenario& one) { return one.file == path; };
+  const auto is_of_it = [&](const sim::Scenario& one) { return one.file == path; };
   if (std::any_of(problem.scenarios.begin(), problem.scenarios.end(), is_of_it)) return problem;
-  for (Scenario& one : scenarios_in_file(problem, path))
+  for (sim::Scenario& one : scenarios_in_file(problem, path))
     problem.scenarios.push_back(std::move(one));
   return problem;
 }
 
-std::vector<const Scenario*> scenarios_named(const Problem& problem, const std::string& word) {
+std::vector<const sim::Scenario*> scenarios_named(const problem::Problem& problem,
+                                                  const std::string& word) {
   const std::string path = file_named_by(word);
-  std::vector<const Scenario*> named;
+  std::vector<const sim::Scenario*> named;
   std::vector<std::string_view> in_file;
-  for (const Scenario& one : problem.scenarios) {
+  for (const sim::Scenario& one : problem.scenarios) {
     if (one.file.empty() || one.file != path) continue;
     in_file.push_back(one.id);
     if (word == path || word.substr(path.size() + 1) == one.id) named.push_back(&one);
@@ -204,16 +212,16 @@ std::vector<const Scenario*> scenarios_named(const Problem& problem, const std::
       fmt::format("--scenario {}: the file has {}", in_quotes(word), fmt::join(in_file, ", ")));
 }
 
-const Scenario& one_scenario_named(const Problem& problem, const std::string& word) {
-  const std::vector<const Scenario*> named = scenarios_named(problem, word);
+const sim::Scenario& one_scenario_named(const problem::Problem& problem, const std::string& word) {
+  const std::vector<const sim::Scenario*> named = scenarios_named(problem, word);
   if (named.size() == 1) return *named[0];
   throw UsageError(fmt::format("--scenario {}: has {} scenarios; name one, such as --scenario {}",
                                in_quotes(word), named.size(),
                                shell_word(std::string(named[0]->name))));
 }
 
-void print_remarks(const Problem& problem, const Scenario& scenario,
-                   const check::RunOptions& options, Terminal& terminal) {
+void print_remarks(const problem::Problem& problem, const sim::Scenario& scenario,
+                   const check::RunOptions& options, screen::Terminal& terminal) {
   if (scenario.file.empty() || options.script) return;
   const check::RunResult result =
       problem.run({.scenario = std::string(scenario.name), .options = options}).result;
@@ -235,12 +243,12 @@ void print_remarks(const Problem& problem, const Scenario& scenario,
       fmt::format("Not judged, unless a line `judge` names them: {}.", fmt::join(others, ", ")));
 }
 
-Problem with_own_stage(Problem problem, const std::vector<std::string>& words) {
+problem::Problem with_own_stage(problem::Problem problem, const std::vector<std::string>& words) {
   for (const std::string& word : words) problem = with_scenario_file(std::move(problem), word);
-  study::Stage stage{.title = "runs that were added to the grade"};
-  std::set<const Scenario*> taken;
+  problem::Stage stage{.title = "runs that were added to the grade"};
+  std::set<const sim::Scenario*> taken;
   for (const std::string& word : words) {
-    for (const Scenario* const one : scenarios_named(problem, word)) {
+    for (const sim::Scenario* const one : scenarios_named(problem, word)) {
       if (one->file.empty()) {
         throw UsageError(
             fmt::format("--scenario {0}: must be a file, whose runs are added; only this "

@@ -2,7 +2,8 @@
 // FILE, or FILE:NAME if the file has several. All throw UsageError for what is wrong.
 #pragma once
 
-#include "apps/dsys/names.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <string>
 #include <vector>
@@ -10,21 +11,22 @@
 namespace dsys::cli {
 
 // Whether --scenario means a file by this word. A built-in name goes first.
-bool names_scenario_file(const Problem& problem, const std::string& word);
+bool names_scenario_file(const problem::Problem& problem, const std::string& word);
 
 // The problem with the scenarios of that file, if the word means one.
-Problem with_scenario_file(Problem problem, const std::string& word);
+problem::Problem with_scenario_file(problem::Problem problem, const std::string& word);
 
 // What the word names in such a problem: all of a file, or one.
-std::vector<const Scenario*> scenarios_named(const Problem& problem, const std::string& word);
-const Scenario& one_scenario_named(const Problem& problem, const std::string& word);
+std::vector<const sim::Scenario*> scenarios_named(const problem::Problem& problem,
+                                                  const std::string& word);
+const sim::Scenario& one_scenario_named(const problem::Problem& problem, const std::string& word);
 
 // What its author should know of a run, by the reference's; nothing if it is built in.
-void print_remarks(const Problem& problem, const Scenario& scenario,
-                   const check::RunOptions& options, Terminal& terminal);
+void print_remarks(const problem::Problem& problem, const sim::Scenario& scenario,
+                   const check::RunOptions& options, screen::Terminal& terminal);
 
 // The problem with a last stage that has a group for each scenario of these files. The reference
 // must earn its points: else it would accuse right programs.
-Problem with_own_stage(Problem problem, const std::vector<std::string>& words);
+problem::Problem with_own_stage(problem::Problem problem, const std::vector<std::string>& words);
 
 }  // namespace dsys::cli

@@ -1,15 +1,22 @@
 #include "apps/dsys/showing_command.hpp"
 
-#include "common/narration/counterexample_printer.hpp"
-#include "common/visualizer/diagrams.hpp"
+#include "apps/dsys/commands/break.hpp"
+#include "apps/dsys/commands/demo.hpp"
 #include "apps/dsys/commands/play.hpp"
-#include "common/study/progress_tracking.hpp"
-#include "common/narration/run_report.hpp"
+#include "apps/dsys/live_verbs.hpp"
+#include "apps/dsys/output/replay.hpp"
 #include "apps/dsys/run_options.hpp"
-#include "common/model_checker/saved_counterexample.hpp"
 #include "apps/dsys/scenario_file.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/study/progress_tracking.hpp"
+#include "common/terminal/output_file.hpp"
 #include "common/terminal/paging.hpp"
+#include "common/terminal/terminal.hpp"
+#include "common/visualizer/diagrams.hpp"
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
@@ -19,18 +26,19 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 namespace dsys::cli {
 namespace {
 
-TraceForm trace_form(const std::string& word) {
-  constexpr std::array<std::pair<std::string_view, TraceForm>, 5> forms{
-      {{"story", TraceForm::story},
-       {"messages", TraceForm::messages},
-       {"all", TraceForm::all},
-       {"json", TraceForm::json},
-       {"none", TraceForm::none}}};
+story::TraceForm trace_form(const std::string& word) {
+  constexpr std::array<std::pair<std::string_view, story::TraceForm>, 5> forms{
+      {{"story", story::TraceForm::story},
+       {"messages", story::TraceForm::messages},
+       {"all", story::TraceForm::all},
+       {"json", story::TraceForm::json},
+       {"none", story::TraceForm::none}}};
   for (const auto& [name, form] : forms) {
     if (name == word) return form;
   }
@@ -38,8 +46,8 @@ TraceForm trace_form(const std::string& word) {
       fmt::format("--trace {}: must be story, messages, all, json or none", in_quotes(word)));
 }
 
-void add_own_options(CLI::App& app, const OwnVerb& verb, OwnValues& values) {
-  for (const OwnOption& option : verb.options) {
+void add_own_options(CLI::App& app, const problem::OwnVerb& verb, problem::OwnValues& values) {
+  for (const problem::OwnOption& option : verb.options) {
     const std::string flag(option.flag.substr(option.flag.starts_with("--") ? 2 : 0));
     if (option.value.empty()) {
       app.add_flag_callback(
@@ -56,12 +64,12 @@ void add_own_options(CLI::App& app, const OwnVerb& verb, OwnValues& values) {
   }
 }
 
-void add_lanes_flags(CLI::App& app, LaneChoice& choice) {
+void add_lanes_flags(CLI::App& app, story::LaneChoice& choice) {
   auto* const lanes = app.add_flag_callback(
-      "--lanes", [&choice] { choice = LaneChoice::always; },
+      "--lanes", [&choice] { choice = story::LaneChoice::always; },
       "a column for each node, as on a screen of 100 columns or more");
   app.add_flag_callback(
-         "--no-lanes", [&choice] { choice = LaneChoice::never; },
+         "--no-lanes", [&choice] { choice = story::LaneChoice::never; },
          "none, however wide the screen is")
       ->excludes(lanes);
 }
@@ -70,13 +78,13 @@ void add_lanes_flags(CLI::App& app, LaneChoice& choice) {
 enum class DemoVerb : bool { implied, named };
 
 // Whether the problem's own demo is meant, and no run of a scenario.
-bool means_own_demo(const Problem& problem, DemoVerb verb, const DemoOptions& options,
-                    const OwnValues& own) {
-  const bool is_run = !options.scenario.empty() || !options.run.faults.empty() ||
-                      options.run.script || !options.run.absent.empty() ||
-                      options.lanes == LaneChoice::always ||
-                      options.verdicts == VerdictForm::each || options.metrics ||
-                      options.form != TraceForm::story || options.implementation != "reference";
+bool means_own_demo(const problem::Problem& problem, DemoVerb verb, const DemoOptions& options,
+                    const problem::OwnValues& own) {
+  const bool is_run =
+      !options.scenario.empty() || !options.run.faults.empty() || options.run.script ||
+      !options.run.absent.empty() || options.lanes == story::LaneChoice::always ||
+      options.verdicts == story::VerdictForm::each || options.metrics ||
+      options.form != story::TraceForm::story || options.implementation != "reference";
   for (const auto& [flag, values] : own) {
     if (values.empty()) continue;
     if (!is_run) return true;
@@ -94,15 +102,15 @@ struct DemoWords {
   RunWords run;
   PlayerWords player;
   EngineWords engine;
-  Pictures pictures;
+  page::Pictures pictures;
   DemoOptions options;
   std::string trace = "story";
   std::string out;
   std::string replayed;
   bool list = false;
-  OwnValues own;
+  problem::OwnValues own;
 
-  DemoWords(const Problem& problem, Words words)
+  DemoWords(const problem::Problem& problem, Words words)
       : app(fmt::format("Runs a scenario of {} and prints its trace.", problem.title)) {
     run.add_to(app, true);
     app.add_option("--scenario", options.scenario,
@@ -125,17 +133,18 @@ struct DemoWords {
     app.add_option("--out", out, "write to a file")->type_name("FILE");
     app.add_option("--replay", replayed, "a way that a search has found and saved")
         ->type_name("FILE");
-    pictures.add_to(app);
+    add_diagram_options(app, pictures);
     if (problem.own_demo) add_own_options(app, *problem.own_demo, own);
     parse(app, fmt::format("dsys {} demo", problem.name), std::move(words));
     options.form = trace_form(trace);
     options.run = run.options();
     pictures.settle(options.json || options.metrics, options.form);
-    check_files_differ({{"--out", out}, {"--html", pictures.html}, {"--svg", pictures.svg}});
+    screen::check_files_differ(
+        {{"--out", out}, {"--html", pictures.html}, {"--svg", pictures.svg}});
   }
 
   // False if a folder does not build, which the terminal is told.
-  bool name_players(const Problem& problem, Terminal& terminal) {
+  bool name_players(const problem::Problem& problem, screen::Terminal& terminal) {
     const auto implementation = player.named(problem, app, options.scenario, terminal);
     if (implementation) options.implementation = *implementation;
     return implementation.has_value();
@@ -143,22 +152,22 @@ struct DemoWords {
 };
 
 // What programs read is not paged, nor what is huge.
-bool is_for_pager(TraceForm form, bool json) {
-  return !json && form != TraceForm::all && form != TraceForm::json;
+bool is_for_pager(story::TraceForm form, bool json) {
+  return !json && form != story::TraceForm::all && form != story::TraceForm::json;
 }
 
 // The problem's own demo, or a verb of its own: either counts as a demo.
-void show_own(const Problem& problem, const OwnVerb& verb, const OwnValues& values, bool json,
-              Terminal& terminal) {
+void show_own(const problem::Problem& problem, const problem::OwnVerb& verb,
+              const problem::OwnValues& values, bool json, screen::Terminal& terminal) {
   verb.show(values, json, terminal);
   if (json) return;
-  note_progress(problem.name, [&](study::ProblemProgress& progress) {
+  study::note_progress(problem.name, [&](study::ProblemProgress& progress) {
     progress.scenarios_seen.insert(fmt::format("{}:{}", problem.name, verb.name));
   });
 }
 
 // In place of the text, but beside what programs read.
-int drawn_demo(const Problem& problem, DemoWords& said, Terminal& terminal) {
+int drawn_demo(const problem::Problem& problem, DemoWords& said, screen::Terminal& terminal) {
   DemoOptions& options = said.options;
   for (const auto& [flag, values] : said.own) {
     if (values.empty()) continue;
@@ -166,16 +175,20 @@ int drawn_demo(const Problem& problem, DemoWords& said, Terminal& terminal) {
                                  flag, problem.name));
   }
   if (options.scenario.empty()) options.scenario = problem.default_scenario;
-  const Cast cast = implementation_named(problem, options.implementation);
-  const int status = said.pictures.draw(problem, sight_of_run(problem, cast, options), terminal);
+  const problem::ImplementationChoice choice =
+      problem::implementation_named(problem, options.implementation);
+  const int status =
+      said.pictures.draw(problem, page::sight_of_run(problem, choice, options), terminal);
   return said.pictures.is_beside_json ? demo(problem, options, terminal) : status;
 }
 
-int simulated_demo(const Problem& problem, DemoVerb verb, DemoWords& said, Terminal& terminal) {
+int simulated_demo(const problem::Problem& problem, DemoVerb verb, DemoWords& said,
+                   screen::Terminal& terminal) {
   const DemoOptions& options = said.options;
   if (!said.list && !said.name_players(problem, terminal)) return exit_violation;
   // The messages of a program come slowly.
-  const bool trickles = is_program(options.implementation) && options.form == TraceForm::messages;
+  const bool trickles =
+      problem::is_program(options.implementation) && options.form == story::TraceForm::messages;
   const screen::Paging paging(terminal, is_for_pager(options.form, options.json) && !trickles &&
                                             !said.pictures.are_wanted());
   if (said.list) return list_problem(problem, options.json, terminal);
@@ -200,7 +213,8 @@ int simulated_demo(const Problem& problem, DemoVerb verb, DemoWords& said, Termi
   throw UsageError(fmt::format("--{}: is of the simulator; leave it out, or the engine", option));
 }
 
-int live_demo(const Problem& problem, const LiveVerbs& live, DemoWords& said, Terminal& terminal) {
+int live_demo(const problem::Problem& problem, const LiveVerbs& live, DemoWords& said,
+              screen::Terminal& terminal) {
   if (said.list) return live.list(said.engine.options, said.options.json, terminal);
   if (!said.replayed.empty()) refuse_on_engine("replay");
   if (said.pictures.are_wanted()) refuse_on_engine(said.pictures.option());
@@ -219,24 +233,26 @@ int live_demo(const Problem& problem, const LiveVerbs& live, DemoWords& said, Te
 }
 
 // Throws UsageError if the word names a scenario that the simulator does not have.
-void check_simulated(const Problem& problem, const LiveVerbs* live, std::string_view word) {
+void check_simulated(const problem::Problem& problem, const LiveVerbs* live,
+                     std::string_view word) {
   if (live == nullptr || word.empty() || find_scenario(problem, word) != nullptr) return;
   if (!live->has_scenario(word)) return;
   throw UsageError(fmt::format("{}: is a scenario for the real system; add --engine {}",
                                in_quotes(word), problem.engine));
 }
 
-int run_demo(const Problem& problem, const LiveVerbs* live, DemoVerb verb, const Words& words) {
+int run_demo(const problem::Problem& problem, const LiveVerbs* live, DemoVerb verb,
+             const Words& words) {
   DemoWords said(problem, words);
   said.player.yield_scenario_file(said.options.scenario);
   const std::string& scenario = said.options.scenario;
-  const auto terminal = said.out.empty() ? std::make_unique<Terminal>()
-                                         : std::make_unique<Terminal>("--out", said.out);
+  const auto terminal = said.out.empty() ? std::make_unique<screen::Terminal>()
+                                         : std::make_unique<screen::Terminal>("--out", said.out);
   if (said.engine.options.are_given()) {
     return finished(*terminal, live_demo(problem, EngineWords::built_in(live), said, *terminal));
   }
   if (names_scenario_file(problem, scenario)) {
-    const Problem with_file = with_scenario_file(problem, scenario);
+    const problem::Problem with_file = with_scenario_file(problem, scenario);
     said.options.scenario = one_scenario_named(with_file, scenario).name;
     return finished(*terminal, simulated_demo(with_file, verb, said, *terminal));
   }
@@ -244,8 +260,8 @@ int run_demo(const Problem& problem, const LiveVerbs* live, DemoVerb verb, const
   return finished(*terminal, simulated_demo(problem, verb, said, *terminal));
 }
 
-int drawn_break(const Problem& problem, const BreakOptions& options, const Pictures& pictures,
-                Terminal& terminal) {
+int drawn_break(const problem::Problem& problem, const BreakOptions& options,
+                const page::Pictures& pictures, screen::Terminal& terminal) {
   if (options.flaw.empty()) {
     throw UsageError(fmt::format("--{}: draws one flaw; name it, `dsys {} break` lists them",
                                  pictures.option(), problem.name));
@@ -260,7 +276,7 @@ int drawn_break(const Problem& problem, const BreakOptions& options, const Pictu
 }
 
 // The word without an option is a search, a flaw, or the folder of a program.
-void sort_out_game(const Problem& problem, const CLI::App& app, std::string& word,
+void sort_out_game(const problem::Problem& problem, const CLI::App& app, std::string& word,
                    PlayOptions& options) {
   std::error_code ignored;
   if (find_flaw(problem, word) != nullptr && find_exploration(problem, word) == nullptr &&
@@ -284,7 +300,7 @@ void sort_out_game(const Problem& problem, const CLI::App& app, std::string& wor
 
 }  // namespace
 
-int play_command(const Problem& problem, const Words& words) {
+int play_command(const problem::Problem& problem, const Words& words) {
   CLI::App app{
       "You are the network: choose what happens next, and see whether the guarantees hold."};
   PlayOptions options;
@@ -305,11 +321,11 @@ int play_command(const Problem& problem, const Words& words) {
       ->type_name("LIST");
   app.add_option("--save", options.save, "keep the way, for demo --replay")->type_name("FILE");
   app.add_flag("--json", options.json, "how it stands after --choices; nothing is asked");
-  options.pictures.add_to(app);
+  add_diagram_options(app, options.pictures);
   parse(app, fmt::format("dsys {} play", problem.name), words);
   options.pictures.settle(options.json);
   sort_out_game(problem, app, player.place, options);
-  Terminal terminal;
+  screen::Terminal terminal;
   std::string scenario;
   const auto implementation = player.named(problem, app, scenario, terminal);
   if (!implementation) return finished(terminal, exit_violation);
@@ -317,15 +333,15 @@ int play_command(const Problem& problem, const Words& words) {
   return finished(terminal, play(problem, options, terminal));
 }
 
-int demo_command(const Problem& problem, const LiveVerbs* live, const Words& words) {
+int demo_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
   return run_demo(problem, live, DemoVerb::named, words);
 }
 
-int verbless_command(const Problem& problem, const LiveVerbs* live, const Words& words) {
+int verbless_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
   return run_demo(problem, live, DemoVerb::implied, words);
 }
 
-int break_command(const Problem& problem, const LiveVerbs* live, const Words& words) {
+int break_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
   CLI::App app{
       fmt::format("Lists the flaws of {}, or runs one to its counterexample.", problem.title)};
   BreakOptions options;
@@ -344,14 +360,14 @@ int break_command(const Problem& problem, const LiveVerbs* live, const Words& wo
   app.add_flag("--search", options.searched, "the shortest way of all, message by message")
       ->excludes("--schedule", "--property", "--trace", "--verdicts");
   app.add_flag("--json", options.json, "one JSON document");
-  Pictures pictures;
-  pictures.add_to(app);
+  page::Pictures pictures;
+  add_diagram_options(app, pictures);
   parse(app, fmt::format("dsys {} break", problem.name), words);
   options.jobs = cores();
   if (!trace_word.empty()) options.form = trace_form(trace_word);
-  if (options.verdicts == VerdictForm::each) options.scheduled = true;
-  pictures.settle(options.json, options.form.value_or(TraceForm::story));
-  Terminal terminal;
+  if (options.verdicts == story::VerdictForm::each) options.scheduled = true;
+  pictures.settle(options.json, options.form.value_or(story::TraceForm::story));
+  screen::Terminal terminal;
   if (pictures.are_wanted() && engine.options.are_given()) refuse_on_engine(pictures.option());
   if (options.searched && engine.options.are_given()) refuse_on_engine("search");
   if (options.searched && pictures.are_wanted()) {
@@ -362,7 +378,8 @@ int break_command(const Problem& problem, const LiveVerbs* live, const Words& wo
     return finished(terminal, drawn_break(problem, options, pictures, terminal));
   const bool streams = engine.options.are_given() && !options.flaw.empty();
   const screen::Paging paging(
-      terminal, !streams && is_for_pager(options.form.value_or(TraceForm::story), options.json));
+      terminal,
+      !streams && is_for_pager(options.form.value_or(story::TraceForm::story), options.json));
   if (!engine.options.are_given())
     return finished(terminal, break_flaw(problem, options, terminal));
   if (!options.save.empty()) refuse_on_engine("save");
@@ -370,14 +387,15 @@ int break_command(const Problem& problem, const LiveVerbs* live, const Words& wo
                   EngineWords::built_in(live).break_flaw(engine.options, options, terminal));
 }
 
-int own_verb_command(const Problem& problem, const OwnVerb& verb, const Words& words) {
+int own_verb_command(const problem::Problem& problem, const problem::OwnVerb& verb,
+                     const Words& words) {
   CLI::App app{std::string(verb.summary)};
-  OwnValues values;
+  problem::OwnValues values;
   bool json = false;
   add_own_options(app, verb, values);
   app.add_flag("--json", json, "one JSON document");
   parse(app, fmt::format("dsys {} {}", problem.name, verb.name), words);
-  Terminal terminal;
+  screen::Terminal terminal;
   const screen::Paging paging(terminal, !json);
   show_own(problem, verb, values, json, terminal);
   return finished(terminal, exit_fine);

@@ -1,14 +1,18 @@
 #include "apps/dsys/study_command.hpp"
 
 #include "apps/dsys/commands/interview.hpp"
-#include "common/study/progress_tracking.hpp"
 #include "apps/dsys/commands/read.hpp"
+#include "apps/dsys/planned_problem.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
+#include "common/problem/problem.hpp"
 #include "common/study/interview/course.hpp"
 #include "common/study/interview/texts.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/terminal/paging.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -22,14 +26,16 @@ namespace dsys::cli {
 namespace {
 
 // Those that are in this program, in the order of the course.
-std::vector<const Problem*> course_of(std::span<const PlannedProblem> problems) {
-  std::vector<const Problem*> course;
+std::vector<const problem::Problem*> course_of(std::span<const PlannedProblem> problems) {
+  std::vector<const problem::Problem*> course;
   for (const PlannedProblem& one : problems) {
     if (one.problem != nullptr) course.push_back(&one.problem());
   }
-  std::stable_sort(course.begin(), course.end(), [](const Problem* left, const Problem* right) {
-    return interview::place_in_course(left->name) < interview::place_in_course(right->name);
-  });
+  std::stable_sort(course.begin(), course.end(),
+                   [](const problem::Problem* left, const problem::Problem* right) {
+                     return interview::place_in_course(left->name) <
+                            interview::place_in_course(right->name);
+                   });
   return course;
 }
 
@@ -111,10 +117,10 @@ InterviewOptions interview_options(std::string_view about, const std::string& na
 
 }  // namespace
 
-int quiz_command(const Problem& problem, const Words& words) {
+int quiz_command(const problem::Problem& problem, const Words& words) {
   const QuizRequest request =
       quiz_request(std::string(problem.title), fmt::format("dsys {} quiz", problem.name), words);
-  Terminal terminal;
+  screen::Terminal terminal;
   if (!request.anki.empty())
     return finished(terminal, write_cards({&problem}, request.anki, terminal));
   return finished(terminal, quiz(problem, request.options, terminal));
@@ -122,35 +128,36 @@ int quiz_command(const Problem& problem, const Words& words) {
 
 int mixed_quiz_command(std::span<const PlannedProblem> problems, const Words& words) {
   const QuizRequest request = quiz_request("all problems", "dsys quiz", words);
-  Terminal terminal;
+  screen::Terminal terminal;
   if (!request.anki.empty())
     return finished(terminal, write_cards(course_of(problems), request.anki, terminal));
   return finished(terminal, mixed_quiz(problems, request.options, terminal));
 }
 
-int interview_command(const Problem& problem, const Words& words) {
+int interview_command(const problem::Problem& problem, const Words& words) {
   const InterviewOptions options =
       interview_options(problem.title, fmt::format("dsys {} interview", problem.name), words);
-  Terminal terminal;
+  screen::Terminal terminal;
   return finished(terminal, interview_about(problem, options, terminal));
 }
 
 int drawn_interview_command(std::span<const PlannedProblem> problems, const Words& words) {
   const InterviewOptions options =
       interview_options("the problem whose last one is longest ago", "dsys interview", words);
-  std::vector<const Problem*> course = course_of(problems);
-  std::erase_if(course, [](const Problem* one) { return !interview::has_guide(*one); });
+  std::vector<const problem::Problem*> course = course_of(problems);
+  std::erase_if(course, [](const problem::Problem* one) { return !interview::has_guide(*one); });
   if (course.empty()) throw UsageError("no problem in this program has an interview yet");
   std::vector<std::string_view> names;
   names.reserve(course.size());
-  for (const Problem* const one : course) names.push_back(one->name);
-  const Problem& drawn = *course.at(interview::next_to_ask(names, known_progress()));
-  Terminal terminal;
+  for (const problem::Problem* const one : course) names.push_back(one->name);
+  const problem::Problem& drawn =
+      *course.at(interview::next_to_ask(names, study::known_progress()));
+  screen::Terminal terminal;
   return finished(terminal, interview_about(drawn, options, terminal));
 }
 
 int plan_command(std::span<const PlannedProblem> problems, const Words& words,
-                 const std::function<const Problem&(const std::string& word)>& named) {
+                 const std::function<const problem::Problem&(const std::string& word)>& named) {
   CLI::App app{
       "Says what to read, break, build and be asked on which evening before an interview, from "
       "what `dsys progress` knows."};
@@ -174,14 +181,14 @@ int plan_command(std::span<const PlannedProblem> problems, const Words& words,
   std::erase_if(wanted, [](const std::string& word) {
     return word.starts_with("day") || word.starts_with("evening");
   });
-  std::vector<const Problem*> course;
+  std::vector<const problem::Problem*> course;
   for (const std::string& word : wanted) {
-    const Problem* const problem = &named(word);
+    const problem::Problem* const problem = &named(word);
     if (std::find(course.begin(), course.end(), problem) == course.end()) course.push_back(problem);
   }
   if (wanted.empty()) course = course_of(problems);
   if (course.empty()) throw UsageError("plan: no problem is in this program yet");
-  Terminal terminal;
+  screen::Terminal terminal;
   const screen::Paging paging(terminal, !json);
   return finished(terminal, show_plan(course, time, json, terminal));
 }
@@ -191,7 +198,7 @@ int read_interview_command(const Words& words) {
   bool plain = false;
   app.add_flag("--plain", plain, "no colour, no box characters, no pager");
   parse(app, "dsys read interview", words);
-  Terminal terminal;
+  screen::Terminal terminal;
   show_markdown(text_of(interview::embedded_files, "order.md"), plain, terminal);
   return finished(terminal, exit_fine);
 }

@@ -1,7 +1,9 @@
 #include "apps/dsys/usage.hpp"
 
+#include "apps/dsys/planned_problem.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
+#include "common/problem/problem.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -90,7 +92,7 @@ std::optional<Usage> Commands::usage_of(Words path) const {
 }
 
 std::vector<VerbSummary> Commands::verbs_after(const Words& path) const {
-  const Problem* const problem = path.size() == 1 ? problem_of(path[0]) : nullptr;
+  const problem::Problem* const problem = path.size() == 1 ? problem_of(path[0]) : nullptr;
   if (problem != nullptr) return verb_summaries(*problem);
   std::vector<VerbSummary> found;
   for (const std::string& verb : words_tried_after(*this, path)) {
@@ -105,7 +107,7 @@ std::vector<VerbSummary> Commands::verbs_after(const Words& path) const {
   return found;
 }
 
-const Problem* Commands::problem_of(std::string_view word) const {
+const problem::Problem* Commands::problem_of(std::string_view word) const {
   for (const PlannedProblem& one : problems) {
     const bool is_meant = one.name == word || (!word.empty() && one.alias == word);
     if (is_meant && one.problem != nullptr) return &one.problem();

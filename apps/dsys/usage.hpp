@@ -5,6 +5,8 @@
 #pragma once
 
 #include "apps/dsys/command_line.hpp"
+#include "apps/dsys/planned_problem.hpp"
+#include "common/problem/problem.hpp"
 
 #include <optional>
 #include <span>
@@ -54,7 +56,7 @@ struct VerbSummary {
 };
 
 // Those of all problems, and its own.
-std::vector<VerbSummary> verb_summaries(const Problem& problem);
+std::vector<VerbSummary> verb_summaries(const problem::Problem& problem);
 std::vector<std::string_view> help_topic_names();
 
 // The whole command line of this program. A path is the words after `dsys`: {"raft", "demo"}.
@@ -68,7 +70,7 @@ struct Commands {
   // What may follow the path, problems apart.
   std::vector<VerbSummary> verbs_after(const Words& path) const;
   // By name or alias; null if there is none in this program.
-  const Problem* problem_of(std::string_view word) const;
+  const problem::Problem* problem_of(std::string_view word) const;
 };
 
 }  // namespace dsys::cli

@@ -1,9 +1,9 @@
 #include "common/engines/catalog.hpp"
 
-#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/text.hpp"
+#include "common/os/shell_quoting.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -43,7 +43,7 @@ std::optional<unsigned> members_named(const Engine& engine, const std::string& w
                                fmt::join(choices, " or ")));
 }
 
-std::vector<net::Address> endpoints_named(const Engine& engine, const cli::EngineOptions& options) {
+std::vector<net::Address> endpoints_named(const Engine& engine, const EngineOptions& options) {
   if (options.endpoints.empty()) return {};
   if (!engine.takes_endpoints) {
     throw UsageError(fmt::format(
@@ -65,7 +65,7 @@ std::string endpoints_text(const Setting& setting) {
 
 }  // namespace
 
-Offer::Offer(const Engine& offered, const cli::EngineOptions& options, std::string_view scenario)
+Offer::Offer(const Engine& offered, const EngineOptions& options, std::string_view scenario)
     : engine(offered), system(system_named(engine.problem.engine)), problem(engine.problem) {
   const std::optional<unsigned> members = members_named(engine, options.engine);
   setting.endpoints = endpoints_named(engine, options);

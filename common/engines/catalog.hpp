@@ -1,14 +1,13 @@
 // What a problem has on the system that the user has named: scenarios, properties, flaws.
 #pragma once
 
-#include "apps/dsys/verbs.hpp"
 #include "common/engines/engine.hpp"
+#include "common/engines/engine_options.hpp"
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace dsys::live {
 
@@ -16,7 +15,7 @@ class Offer {
  public:
   // Throws UsageError for options that do not fit the engine. The scenario is the one that the user
   // has named, if any: it may need more members than one.
-  Offer(const Engine& offered, const cli::EngineOptions& options, std::string_view scenario = {});
+  Offer(const Engine& offered, const EngineOptions& options, std::string_view scenario = {});
   Offer(const Offer&) = delete;
   Offer& operator=(const Offer&) = delete;
   ~Offer() = default;

@@ -1,19 +1,25 @@
 #include "common/grading/class_folder.hpp"
 
-#include "common/starter_kits/kit.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/os/shell_quoting.hpp"
+#include "common/starter_kits/kit.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdint>
+#include <cstddef>
+#include <filesystem>
 #include <map>
-#include <utility>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <vector>
 
-namespace dsys::cli {
+namespace dsys::grading {
 namespace {
 
 namespace files = std::filesystem;
@@ -61,7 +67,7 @@ Paths kits_in(const files::path& folder) {
 // Nothing if its dsys.json is not as it should be.
 std::optional<std::string> problem_of_kit(const files::path& kit) {
   try {
-    return read_kit(kit.string()).problem;
+    return starter_kits::read_kit(kit.string()).problem;
   } catch (const UsageError&) {
     return std::nullopt;
   }
@@ -181,9 +187,10 @@ void mind_kits_within(const std::string& folder, bool means_class) {
   if (within < 2) return;
   const std::string both = fmt::format(
       "{}: has a dsys.json, and so have {} folders in it; for a class, name those: {}/*",
-      in_quotes(folder), within, shell_word((files::path(folder) / "").parent_path().string()));
+      in_quotes(folder), within,
+      cli::shell_word((files::path(folder) / "").parent_path().string()));
   if (means_class) throw UsageError(both + "; for one student, add --submission");
-  complain(both);
+  screen::complain(both);
 }
 
 std::vector<std::string> entries_of_class(const std::string& folder) {
@@ -271,4 +278,4 @@ void copy_kit(const files::path& kit, const files::path& copy) try {
   throw UsageError(fmt::format("its files cannot be copied ({})", error.code().message()));
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::grading

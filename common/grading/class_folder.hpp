@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::grading {
 
 struct Student {
   std::string name;  // printable, and no other student's
@@ -46,4 +46,4 @@ std::set<std::filesystem::path> folders_of(const Roster& roster);
 // Links are copied as links. Throws UsageError if it is too large, or cannot be read.
 void copy_kit(const std::filesystem::path& kit, const std::filesystem::path& copy);
 
-}  // namespace dsys::cli
+}  // namespace dsys::grading

@@ -1,19 +1,23 @@
-// A grade for other tools: our own JSON, JUnit's XML, and Gradescope's results.json.
-#include "common/grading/grade.hpp"
-#include "common/narration/run_report.hpp"
+#include "common/grading/report_formats.hpp"
+
 #include "common/core/text.hpp"
+#include "common/grading/failure_report.hpp"
+#include "common/grading/grade.hpp"
+#include "common/grading/losses.hpp"
+#include "common/grading/scoring.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/narration/shrunk_run.hpp"
+#include "common/problem/rubric.hpp"
 
 #include <fmt/format.h>
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::grading {
 namespace {
-
-using study::GroupResult;
-using study::Loss;
 
 std::string_view word_of(Loss::Kind kind) {
   switch (kind) {
@@ -31,13 +35,13 @@ std::string_view word_of(Loss::Kind kind) {
   return "?";
 }
 
-std::string_view word_of(study::RunKind run) {
+std::string_view word_of(RunKind run) {
   switch (run) {
-    case study::RunKind::scenario:
+    case RunKind::scenario:
       return "scenario";
-    case study::RunKind::drill:
+    case RunKind::drill:
       return "drill";
-    case study::RunKind::search:
+    case RunKind::search:
       return "search";
   }
   return "?";
@@ -45,23 +49,23 @@ std::string_view word_of(study::RunKind run) {
 
 std::string loss_json(const Graded& graded, const GroupResult& result, const Loss& loss) {
   const bool has_verdict = loss.kind == Loss::Kind::broken || loss.kind == Loss::Kind::not_seen;
-  const ShrunkRun* const shrunk = find_shrunk(graded, loss);
+  const story::ShrunkRun* const shrunk = find_shrunk(graded, loss);
   return fmt::format(
       R"({{"kind":{},"points":{},"run":{},"scenario":{},"seed":{},"faults":{},"sentence":{},"verdict":{},)"
       R"("failure":{},"hint":{},"section":{},"replay":{},"steps":{},"shrunk":{}}})",
       json_quoted(word_of(loss.kind)), loss.points, json_quoted(word_of(loss.run)),
       json_quoted(loss.scenario), loss.seed,
-      texts_json(loss.misfortune ? loss.misfortune->faults : std::vector<std::string>{}),
-      json_quoted(loss_sentence(loss)), has_verdict ? verdict_json(loss.verdict) : "null",
-      failure_json(loss.failure),
+      story::texts_json(loss.misfortune ? loss.misfortune->faults : std::vector<std::string>{}),
+      json_quoted(loss_sentence(loss)), has_verdict ? story::verdict_json(loss.verdict) : "null",
+      story::failure_json(loss.failure),
       json_quoted(graded.hints == Hints::none
                       ? std::string_view()
-                      : study::hint_of(graded.problem->rubric, *result.group, loss)),
+                      : hint_of(graded.problem->rubric, *result.group, loss)),
       json_quoted(result.group->section), json_quoted(replay_command(graded, loss)),
-      json_array(loss.way),
-      shrunk == nullptr
-          ? "null"
-          : shrunk_json(*graded.problem, std::string(loss.scenario), graded.cast.word(), *shrunk));
+      story::json_array(loss.way),
+      shrunk == nullptr ? "null"
+                        : story::shrunk_json(*graded.problem, std::string(loss.scenario),
+                                             graded.implementation.word(), *shrunk));
 }
 
 std::string efficiency_json(const check::Efficiency& one) {
@@ -78,8 +82,8 @@ std::string group_json(const Graded& graded, const GroupResult& result) {
   for (const Loss& loss : result.losses) losses.push_back(loss_json(graded, result, loss));
   return fmt::format(R"({{"id":{},"name":{},"stage":{},"points":{},"of":{},"losses":{}}})",
                      json_quoted(result.group->id), json_quoted(result.group->name), result.stage,
-                     points_json(graded, result.points), study::points_of(*result.group),
-                     json_array(losses));
+                     points_json(graded, result.points), problem::points_of(*result.group),
+                     story::json_array(losses));
 }
 
 }  // namespace
@@ -88,13 +92,13 @@ std::string grade_json(const Graded& graded) {
   std::vector<std::string> groups;
   for (const GroupResult& one : graded.grade.groups) groups.push_back(group_json(graded, one));
   std::vector<std::string> costs;
-  for (const study::Cost& one : graded.grade.costs) {
+  for (const Cost& one : graded.grade.costs) {
     costs.push_back(fmt::format(R"({{"run":{},"scenario":{},"runs":{},"events":{}}})",
                                 json_quoted(word_of(one.run)), json_quoted(one.scenario), one.runs,
                                 one.events));
   }
   std::vector<std::string> not_searched;
-  for (const study::NotSearched& one : graded.grade.not_searched) {
+  for (const NotSearched& one : graded.grade.not_searched) {
     not_searched.push_back(fmt::format(R"({{"exploration":{},"why":{}}})",
                                        json_quoted(one.exploration), json_quoted(one.why.what)));
   }
@@ -102,11 +106,11 @@ std::string grade_json(const Graded& graded) {
       R"({{"problem":{},"implementation":{},"score":{},"of":{},"passed":{},"stage":{},)"
       R"("stage_reached":{},"runs":{},"events":{},"groups":{},"costs":{},"not_searched":{},)"
       R"("efficiency":{},"reference":{}}})",
-      json_quoted(graded.problem->name), json_quoted(graded.cast.word()),
+      json_quoted(graded.problem->name), json_quoted(graded.implementation.word()),
       points_json(graded, graded.grade.points), graded.grade.of,
       graded.grade.passed(graded.pass) ? "true" : "false", graded.grade.stage,
-      graded.grade.stage_reached, graded.grade.runs, graded.grade.events, json_array(groups),
-      json_array(costs), json_array(not_searched), efficiency_json(graded.efficiency),
+      graded.grade.stage_reached, graded.grade.runs, graded.grade.events, story::json_array(groups),
+      story::json_array(costs), story::json_array(not_searched), efficiency_json(graded.efficiency),
       efficiency_json(graded.reference));
 }
 
@@ -132,11 +136,11 @@ std::string junit_suite(const Graded& graded, const std::vector<std::string>& st
     ++failures;
     cases += fmt::format(
         "{}>\n    <failure message=\"{} of {} points\" type=\"{}\">{}</failure>\n  </testcase>\n",
-        head, one.points, study::points_of(*one.group), word_of(one.losses[0].kind),
+        head, one.points, problem::points_of(*one.group), word_of(one.losses[0].kind),
         xml_text(stories[i]));
   }
   double seconds = 0;
-  for (const study::Cost& one : graded.grade.costs) seconds += one.seconds;
+  for (const Cost& one : graded.grade.costs) seconds += one.seconds;
   return fmt::format(
       "<testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"0\" skipped=\"0\" "
       "time=\"{:.3f}\">\n{}</testsuite>",
@@ -152,7 +156,7 @@ std::string gradescope_json(const Graded& graded, const std::vector<std::string>
         R"({{"name":{},"number":{},"score":{},"max_score":{},"status":"{}","output":{},)"
         R"("visibility":"visible"}})",
         json_quoted(one.group->name), json_quoted(one.group->id), one.points,
-        study::points_of(*one.group), one.losses.empty() ? "passed" : "failed",
+        problem::points_of(*one.group), one.losses.empty() ? "passed" : "failed",
         json_quoted(stories[i])));
   }
   return fmt::format(
@@ -160,13 +164,7 @@ std::string gradescope_json(const Graded& graded, const std::vector<std::string>
       graded.grade.points,
       json_quoted(fmt::format("{}: {} of {} points", graded.problem->title, graded.grade.points,
                               graded.grade.of)),
-      json_array(tests));
+      story::json_array(tests));
 }
 
-void write_report(std::string_view option, const std::string& path, const std::string& text) {
-  Terminal file(option, path);
-  file.line(text);
-  file.finish();
-}
-
-}  // namespace dsys::cli
+}  // namespace dsys::grading

@@ -1,13 +1,14 @@
 #include "common/grading/run_plan.hpp"
 
 #include "common/fault_injection/fault_pairs.hpp"
+#include "common/problem/rubric.hpp"
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
 
-namespace dsys::study {
+namespace dsys::grading {
 namespace {
 
 template <typename Values, typename Value>
@@ -24,16 +25,17 @@ void add_new(Values& values, const Value& value) {
 std::size_t affordable(std::size_t wanted, const check::RunResult& first) {
   constexpr std::uint64_t events_of_run = 1000;
   constexpr std::size_t runs_min = 3;
-  const std::uint64_t events = std::max<std::uint64_t>(wanted, runs_of_mishap) * events_of_run;
+  const std::uint64_t events =
+      std::max<std::uint64_t>(wanted, problem::runs_of_mishap) * events_of_run;
   const std::size_t runs = events / std::max<std::uint64_t>(first.events, 1);
   return std::min(wanted, std::max(runs, runs_min));
 }
 
-Drill single_of(const Drill& drill, check::Mishap mishap) {
+problem::Drill single_of(const problem::Drill& drill, check::Mishap mishap) {
   return {.scenario = drill.scenario, .mishaps = {mishap}, .time = drill.time, .most = drill.most};
 }
 
-bool is_run_of(const Drill& drill, const GradedRun& run) {
+bool is_run_of(const problem::Drill& drill, const GradedRun& run) {
   if (run.kind != RunKind::drill || drill.scenario != run.scenario) return false;
   if (!run.misfortune) return true;
   if (run.misfortune->is_pair) return drill == *run.drill;
@@ -41,33 +43,34 @@ bool is_run_of(const Drill& drill, const GradedRun& run) {
          drill.most == run.drill->most;
 }
 
-const GradedRun& undisturbed_run(const Drill& drill, const std::vector<GradedRun>& made) {
+const GradedRun& undisturbed_run(const problem::Drill& drill, const std::vector<GradedRun>& made) {
   return *std::find_if(made.begin(), made.end(),
                        [&](const GradedRun& run) { return is_run_of(drill, run); });
 }
 
-check::Patience patience_in(const Drill& drill, check::Patience patience) {
+check::Patience patience_in(const problem::Drill& drill, check::Patience patience) {
   if (drill.time > 0ns) patience.long_time = drill.time;
   return patience;
 }
 
 }  // namespace
 
-bool concerns(const Check& check, const GradedRun& run) {
+bool concerns(const problem::Check& check, const GradedRun& run) {
   if (run.kind == RunKind::search) return contains(check.searches, run.scenario);
   if (run.kind == RunKind::scenario) return contains(check.scenarios, run.scenario);
   return std::any_of(check.drills.begin(), check.drills.end(),
-                     [&](const Drill& drill) { return is_run_of(drill, run); });
+                     [&](const problem::Drill& drill) { return is_run_of(drill, run); });
 }
 
-bool asks_for(const Check& check, const GradedRun& run, std::string_view property) {
+bool asks_for(const problem::Check& check, const GradedRun& run, std::string_view property) {
   return contains(check.properties, property) && concerns(check, run);
 }
 
-Demand::Demand(const Rubric& rubric, unsigned stage, std::string_view group) : rubric_(rubric) {
+Demand::Demand(const problem::Rubric& rubric, unsigned stage, std::string_view group)
+    : rubric_(rubric) {
   for (unsigned number = 1; number <= rubric.stages.size(); ++number) {
-    for (const Group& one : rubric.stages[number - 1].groups) {
-      for (const Check& check : one.checks) {
+    for (const problem::Group& one : rubric.stages[number - 1].groups) {
+      for (const problem::Check& check : one.checks) {
         whole_.push_back({&check, number});
         if (number > stage) continue;
         for (const auto id : check.properties) add_new(properties_, id);
@@ -78,11 +81,11 @@ Demand::Demand(const Rubric& rubric, unsigned stage, std::string_view group) : r
   }
 }
 
-void Demand::add_runs_of(const Check& check) {
+void Demand::add_runs_of(const problem::Check& check) {
   checks_.push_back(&check);
   for (const auto scenario : check.scenarios) add_new(scenarios_, scenario);
   for (const auto exploration : check.searches) add_new(searches_, exploration);
-  for (const Drill& drill : check.drills) {
+  for (const problem::Drill& drill : check.drills) {
     add_new(drilled_, drill.scenario);
     for (const check::Mishap mishap : drill.mishaps) add_new(singles_, single_of(drill, mishap));
     if (drill.pairs > 0) add_new(paired_, drill);
@@ -107,14 +110,14 @@ std::vector<GradedRun> Demand::first_runs() const {
                     .properties = properties_,
                     .finds_places = true});
   }
-  for (std::uint64_t seed = 2; seed <= seeds_of_grading; ++seed) add_seed(seed);
+  for (std::uint64_t seed = 2; seed <= problem::seeds_of_grading; ++seed) add_seed(seed);
   for (const auto exploration : searches_) {
     runs.push_back({.kind = RunKind::search, .scenario = exploration, .properties = properties_});
   }
   return runs;
 }
 
-GradedRun Demand::run_of(const Drill& drill, check::Misfortune misfortune) const {
+GradedRun Demand::run_of(const problem::Drill& drill, check::Misfortune misfortune) const {
   return {.kind = RunKind::drill,
           .scenario = drill.scenario,
           .properties = properties_,
@@ -126,13 +129,14 @@ std::vector<GradedRun> Demand::drilled_runs(const std::vector<GradedRun>& made,
                                             const ResultOf& result_of,
                                             const check::Patience& patience) const {
   std::vector<GradedRun> runs;
-  for (const Drill& drill : singles_) {
+  for (const problem::Drill& drill : singles_) {
     const check::RunResult& first = result_of(undisturbed_run(drill, made));
     const auto all = check::misfortunes(first.places, drill.mishaps, patience_in(drill, patience));
     for (check::Misfortune& one : check::spread(all, affordable(drill.most, first))) {
       GradedRun& run = runs.emplace_back(run_of(drill, std::move(one)));
-      run.finds_places = std::any_of(paired_.begin(), paired_.end(),
-                                     [&](const Drill& paired) { return is_run_of(paired, run); });
+      run.finds_places =
+          std::any_of(paired_.begin(), paired_.end(),
+                      [&](const problem::Drill& paired) { return is_run_of(paired, run); });
     }
   }
   return runs;
@@ -142,7 +146,7 @@ std::vector<GradedRun> Demand::paired_runs(const std::vector<GradedRun>& made,
                                            const ResultOf& result_of,
                                            const check::Patience& patience) const {
   std::vector<GradedRun> runs;
-  for (const Drill& drill : paired_) {
+  for (const problem::Drill& drill : paired_) {
     std::vector<check::Aftermath> aftermaths;
     for (const check::Mishap mishap : drill.mishaps) {  // in its own order, whoever else is graded
       for (const GradedRun& run : made) {
@@ -160,7 +164,7 @@ std::vector<GradedRun> Demand::paired_runs(const std::vector<GradedRun>& made,
   return runs;
 }
 
-bool Demand::pays_for(const Check& check, const GradedRun& run,
+bool Demand::pays_for(const problem::Check& check, const GradedRun& run,
                       const check::PropertyText& property) const {
   const auto names = [&](const Staged& one) {
     return contains(one.check->properties, property.id);
@@ -179,4 +183,4 @@ bool Demand::pays_for(const Check& check, const GradedRun& run,
   return &check == (payer == whole_.end() ? runner : payer)->check;
 }
 
-}  // namespace dsys::study
+}  // namespace dsys::grading

@@ -2,23 +2,24 @@
 #pragma once
 
 #include "common/grading/scoring.hpp"
+#include "common/problem/rubric.hpp"
 
 #include <functional>
 #include <string_view>
 #include <vector>
 
-namespace dsys::study {
+namespace dsys::grading {
 
 // Whether a run is one that the check asks for.
-bool concerns(const Check& check, const GradedRun& run);
-bool asks_for(const Check& check, const GradedRun& run, std::string_view property);
+bool concerns(const problem::Check& check, const GradedRun& run);
+bool asks_for(const problem::Check& check, const GradedRun& run, std::string_view property);
 
 class Demand {
  public:
   // Of the checks up to a stage; if a group is named, only its runs are made.
-  Demand(const Rubric& rubric, unsigned stage, std::string_view group);
+  Demand(const problem::Rubric& rubric, unsigned stage, std::string_view group);
 
-  const std::vector<const Check*>& checks() const { return checks_; }
+  const std::vector<const problem::Check*>& checks() const { return checks_; }
 
   // Runs are made in three rounds, each from what the ones before came to: all as they are, drills
   // with one fault, and with two.
@@ -32,27 +33,27 @@ class Demand {
   // A broken property costs whoever asks for it in this run. If nobody does, and it must hold
   // everywhere, it costs the first stage that has both the run and the property. That is so
   // whichever stages are graded: points that are won stay won.
-  bool pays_for(const Check& check, const GradedRun& run,
+  bool pays_for(const problem::Check& check, const GradedRun& run,
                 const check::PropertyText& property) const;
 
  private:
   struct Staged {
-    const Check* check = nullptr;
+    const problem::Check* check = nullptr;
     unsigned stage = 0;
   };
 
-  void add_runs_of(const Check& check);
-  GradedRun run_of(const Drill& drill, check::Misfortune misfortune) const;
+  void add_runs_of(const problem::Check& check);
+  GradedRun run_of(const problem::Drill& drill, check::Misfortune misfortune) const;
 
-  const Rubric& rubric_;
+  const problem::Rubric& rubric_;
   std::vector<Staged> whole_;  // of all stages
-  std::vector<const Check*> checks_;
+  std::vector<const problem::Check*> checks_;
   std::vector<std::string_view> properties_;
   std::vector<std::string_view> scenarios_;
   std::vector<std::string_view> drilled_;
   std::vector<std::string_view> searches_;
-  std::vector<Drill> singles_;  // each with one mishap
-  std::vector<Drill> paired_;
+  std::vector<problem::Drill> singles_;  // each with one mishap
+  std::vector<problem::Drill> paired_;
 };
 
-}  // namespace dsys::study
+}  // namespace dsys::grading

@@ -1,8 +1,8 @@
 #include "common/grading/scoring.hpp"
 
 #include "common/core/assert.hpp"
-#include "common/os/parallel_for.hpp"
 #include "common/grading/run_plan.hpp"
+#include "common/os/parallel_for.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -14,21 +14,7 @@
 #include <tuple>
 #include <utility>
 
-namespace dsys::study {
-
-unsigned points_of(const Group& group) {
-  unsigned points = 0;
-  for (const Check& check : group.checks) points += check.points;
-  return points;
-}
-
-unsigned points_of(const Rubric& rubric) {
-  unsigned points = 0;
-  for (const Stage& stage : rubric.stages) {
-    for (const Group& group : stage.groups) points += points_of(group);
-  }
-  return points;
-}
+namespace dsys::grading {
 
 namespace {
 
@@ -38,10 +24,11 @@ struct Made : Outcome {
 };
 
 // The groups up to a stage, with nothing earned yet.
-std::vector<GroupResult> groups_of(const Rubric& rubric, unsigned stage, std::string_view only) {
+std::vector<GroupResult> groups_of(const problem::Rubric& rubric, unsigned stage,
+                                   std::string_view only) {
   std::vector<GroupResult> groups;
   for (unsigned number = 1; number <= stage; ++number) {
-    for (const Group& group : rubric.stages[number - 1].groups) {
+    for (const problem::Group& group : rubric.stages[number - 1].groups) {
       if (!only.empty() && group.id != only) continue;
       groups.push_back({.group = &group, .stage = number, .losses = {}});
     }
@@ -51,13 +38,14 @@ std::vector<GroupResult> groups_of(const Rubric& rubric, unsigned stage, std::st
 
 // Whether a run costs points by itself, whatever the others come to.
 bool costs_points(const Demand& demand, const GradedRun& run, const check::RunResult& result) {
-  return std::any_of(demand.checks().begin(), demand.checks().end(), [&](const Check* check) {
-    if (result.failure) return concerns(*check, run);
-    return std::any_of(result.verdicts.begin(), result.verdicts.end(),
-                       [&](const check::Verdict& one) {
-                         return one.is_broken() && demand.pays_for(*check, run, one.text);
-                       });
-  });
+  return std::any_of(
+      demand.checks().begin(), demand.checks().end(), [&](const problem::Check* check) {
+        if (result.failure) return concerns(*check, run);
+        return std::any_of(result.verdicts.begin(), result.verdicts.end(),
+                           [&](const check::Verdict& one) {
+                             return one.is_broken() && demand.pays_for(*check, run, one.text);
+                           });
+      });
 }
 
 // Makes runs, shared out among threads. A program that does not start is not started again; one
@@ -137,7 +125,7 @@ class Examiner {
            const std::vector<Made>& outcomes)
       : demand_(demand), runs_(runs), outcomes_(outcomes) {}
 
-  std::optional<Loss> loss_in(const Check& check) {
+  std::optional<Loss> loss_in(const problem::Check& check) {
     check_ = &check;
     worst_.reset();
     for (std::size_t i = 0; i < runs_.size(); ++i) look_at(runs_[i], outcomes_[i]);
@@ -190,7 +178,8 @@ class Examiner {
     for (const std::string_view witness : check_->witnesses) {
       for (const auto scenario : check_->scenarios) look_for(scenario, RunKind::scenario, witness);
       if (!check_->scenarios.empty()) continue;
-      for (const Drill& drill : check_->drills) look_for(drill.scenario, RunKind::drill, witness);
+      for (const problem::Drill& drill : check_->drills)
+        look_for(drill.scenario, RunKind::drill, witness);
     }
   }
   void look_for(std::string_view scenario, RunKind kind, std::string_view witness) {
@@ -239,14 +228,14 @@ class Examiner {
   const Demand& demand_;
   const std::vector<GradedRun>& runs_;
   const std::vector<Made>& outcomes_;
-  std::map<std::string_view, const Check*> first_payers_;  // by property
-  const Check* check_ = nullptr;
+  std::map<std::string_view, const problem::Check*> first_payers_;  // by property
+  const problem::Check* check_ = nullptr;
   std::optional<Loss> worst_;
 };
 
 void make_runs(const Demand& demand, const GradingOptions& options, std::vector<GradedRun>& runs,
                std::vector<Made>& outcomes) {
-  const auto is_lost = [&](const Check* check) {
+  const auto is_lost = [&](const problem::Check* check) {
     return Examiner(demand, runs, outcomes).loss_in(*check).has_value();
   };
   const Demand::ResultOf result_of = [&](const GradedRun& run) -> const check::RunResult& {
@@ -298,7 +287,7 @@ check::RunOptions GradedRun::options() const {
   return run;
 }
 
-Grade grade(const Rubric& rubric, const GradingOptions& options) {
+Grade grade(const problem::Rubric& rubric, const GradingOptions& options) {
   const auto stages = static_cast<unsigned>(rubric.stages.size());
   Grade grade{.stage = options.stage == 0 ? stages : options.stage, .groups = {}};
   std::vector<GroupResult> groups = groups_of(rubric, grade.stage, options.group);
@@ -308,13 +297,13 @@ Grade grade(const Rubric& rubric, const GradingOptions& options) {
   make_runs(demand, options, runs, outcomes);
   Examiner examiner(demand, runs, outcomes);
   for (GroupResult& result : groups) {
-    for (const Check& check : result.group->checks) {
+    for (const problem::Check& check : result.group->checks) {
       auto loss = examiner.loss_in(check);
       if (!loss) result.points += check.points;
       if (loss) result.losses.push_back(*std::move(loss));
     }
     grade.points += result.points;
-    grade.of += points_of(*result.group);
+    grade.of += problem::points_of(*result.group);
     grade.groups.push_back(std::move(result));
   }
   for (std::size_t i = 0; i < runs.size(); ++i) {
@@ -331,11 +320,13 @@ Grade grade(const Rubric& rubric, const GradingOptions& options) {
   return grade;
 }
 
-std::string_view hint_of(const Rubric& rubric, const Group& group, const Loss& loss) {
+std::string_view hint_of(const problem::Rubric& rubric, const problem::Group& group,
+                         const Loss& loss) {
   if (group.has_own_words && loss.kind != Loss::Kind::failed) return group.hint;
   const auto hint_about = [&](std::string_view property, std::string_view otherwise) {
-    const auto found = std::find_if(rubric.hints.begin(), rubric.hints.end(),
-                                    [&](const Hint& one) { return one.property == property; });
+    const auto found =
+        std::find_if(rubric.hints.begin(), rubric.hints.end(),
+                     [&](const problem::Hint& one) { return one.property == property; });
     return found == rubric.hints.end() ? otherwise : found->text;
   };
   switch (loss.kind) {
@@ -355,4 +346,4 @@ std::string_view hint_of(const Rubric& rubric, const Group& group, const Loss& l
   return group.hint;
 }
 
-}  // namespace dsys::study
+}  // namespace dsys::grading

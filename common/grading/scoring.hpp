@@ -3,8 +3,8 @@
 #pragma once
 
 #include "common/fault_injection/fault_sweep.hpp"
-#include "common/properties/run.hpp"
 #include "common/problem/rubric.hpp"
+#include "common/properties/run.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -13,9 +13,8 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::study {
+namespace dsys::grading {
 
-constexpr std::uint64_t seeds_of_grading = 5;  // a scenario is run with the seeds 1 to this
 constexpr unsigned pass_percent = 60;
 // Of each search, at most: in all, and of the program.
 constexpr std::uint64_t transitions_of_search = 1'000'000;
@@ -47,7 +46,7 @@ struct Loss {
 };
 
 struct GroupResult {
-  const Group* group = nullptr;
+  const problem::Group* group = nullptr;
   unsigned stage = 1;
   unsigned points = 0;
   std::vector<Loss> losses;
@@ -94,7 +93,7 @@ struct GradedRun {
   std::vector<std::string_view> properties{};
   bool finds_places = false;
   std::optional<check::Misfortune> misfortune{};
-  const Drill* drill = nullptr;  // that the misfortune comes from
+  const problem::Drill* drill = nullptr;  // that the misfortune comes from
 
   check::RunOptions options() const;
 };
@@ -116,9 +115,10 @@ struct GradingOptions {
   std::function<void(std::size_t done, std::size_t of)> progress{};  // one at a time
 };
 
-Grade grade(const Rubric& rubric, const GradingOptions& options);
+Grade grade(const problem::Rubric& rubric, const GradingOptions& options);
 
 // Where to look after a loss: by what went wrong, else by what the group is about.
-std::string_view hint_of(const Rubric& rubric, const Group& group, const Loss& loss);
+std::string_view hint_of(const problem::Rubric& rubric, const problem::Group& group,
+                         const Loss& loss);
 
-}  // namespace dsys::study
+}  // namespace dsys::grading

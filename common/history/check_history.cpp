@@ -1,10 +1,10 @@
 #include "common/history/check_history.hpp"
 
-#include "apps/dsys/verbs.hpp"
 #include "common/core/error.hpp"
-#include "common/os/memory_limit.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/history/input/pairing.hpp"
 #include "common/history/report/ticker.hpp"
+#include "common/os/memory_limit.hpp"
 
 #include <fmt/format.h>
 
@@ -94,7 +94,7 @@ int sort_history(const HistoryOptions& options, Terminal& terminal) {
     history::RecordReader reader(file_of(options), origins);
     const MemoryLimit limit(options.memory);
     for (const std::string& record : history::sorted_by_time(reader)) terminal.line(record);
-    return cli::exit_fine;
+    return exit_fine;
   } catch (const std::bad_alloc&) {
     refuse_length(options);
   }

@@ -1,14 +1,12 @@
-// A way of a search in a file: written, read, and gone again. README.md has the format.
+// The file format of a saved counterexample, which apps/dsys/README.md documents.
 #pragma once
-
-#include "apps/dsys/verbs.hpp"
-#include "common/visualizer/recording.hpp"
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::search {
 
 struct SavedWay {
   std::string problem;
@@ -20,13 +18,14 @@ struct SavedWay {
 
 void save_way(const std::string& file, const SavedWay& way);
 
-struct ReplayOptions {
-  std::string file;
-  std::string implementation;  // empty: the one of the file
-  bool json = false;
-};
-// Throws UsageError that names the file, also if the flaw that it names cannot go its way.
-int replay(const Problem& problem, const ReplayOptions& options, Terminal& terminal);
-page::Sight sight_of_replay(const Problem& problem, const ReplayOptions& options);
+// Throws UsageError if the file is unreadable or malformed. The message does not name the file.
+SavedWay read_way(const std::string& file);
 
-}  // namespace dsys::cli
+// A version 1 file does not store its opening. Returns the openings that its exploration had in
+// earlier releases, without the current one.
+std::vector<std::string_view> former_openings_of(const SavedWay& way);
+
+// Whether the problem's nodes have changed since the first version 1 files were written.
+bool has_changed_nodes(const SavedWay& way);
+
+}  // namespace dsys::search

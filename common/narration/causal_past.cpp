@@ -6,10 +6,13 @@
 #include <cstddef>
 #include <map>
 #include <set>
+#include <span>
+#include <string>
 #include <tuple>
 #include <utility>
+#include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 namespace {
 
 class CausalPast {
@@ -79,4 +82,4 @@ std::string doubled_request(std::span<const trace::Entry> entries, const check::
   return told;
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

@@ -1,22 +1,24 @@
 #include "common/narration/counterexample_printer.hpp"
 
-#include "common/formats/json.hpp"
-#include "common/narration/run_report.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/terminal/progress_bar.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
-#include <optional>
+#include <cstddef>
+#include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 namespace {
 
 // Of the reference's way, this many lines are shown after the two part.
@@ -28,24 +30,25 @@ bool is_shown(const trace::Entry& entry) {
   return trace::belongs_to(trace::Detail::messages, entry.kind) || entry.kind == EventKind::timer;
 }
 
-void print_entry(const trace::Entry& entry, Terminal& terminal) {
+void print_entry(const trace::Entry& entry, screen::Terminal& terminal) {
   const bool is_fault = entry.kind == EventKind::fault;
   const auto step = entry.time / 1ms;
   terminal.labelled(
       fmt::format("{:>6}  {}", step, with_node_colours(trace::place_of(entry), terminal)),
-      terminal.styled(is_fault ? Style::fault : Style::plain, trace::content_of(entry)));
+      terminal.styled(is_fault ? screen::Style::fault : screen::Style::plain,
+                      trace::content_of(entry)));
 }
 
 }  // namespace
 
 std::string words_of_step(const std::string& text) {
-  const OrderedJson step = OrderedJson::parse(text, nullptr, false);
+  const cli::OrderedJson step = cli::OrderedJson::parse(text, nullptr, false);
   const auto member = [&](const char* name) {
     return step.contains(name) && step[name].is_string() ? step[name].get<std::string>() : "";
   };
   std::string words = member("step");
   if (step.contains("message")) {
-    const OrderedJson& message = step["message"];
+    const cli::OrderedJson& message = step["message"];
     words += fmt::format(" {}->{} {}", member("from"), member("node"),
                          message.value("type", std::string()));
     for (const auto& [name, value] : message.items()) {
@@ -58,26 +61,29 @@ std::string words_of_step(const std::string& text) {
   return words;
 }
 
-const Exploration& exploration_named(const Problem& problem, std::string_view word) {
-  if (const Exploration* const found = find_exploration(problem, word)) return *found;
+const search::Exploration& exploration_named(const problem::Problem& problem,
+                                             std::string_view word) {
+  if (const search::Exploration* const found = find_exploration(problem, word)) return *found;
   if (problem.explorations.empty()) {
     throw UsageError(
         fmt::format("--explore {}: {} has no explorations; its scenarios are checked "
                     "by seeds",
                     in_quotes(word), problem.name));
   }
-  std::vector<std::string_view> names = names_of(problem.explorations, &Exploration::name);
+  std::vector<std::string_view> names = names_of(problem.explorations, &search::Exploration::name);
   names.insert(names.begin(), "all");
   throw UsageError(fmt::format("--explore {}: {} has no such exploration; {}", in_quotes(word),
                                problem.name, right_name(word, names)));
 }
 
-Explored explored(const Problem& problem, const Exploration& exploration, const Cast& cast,
-                  const search::SearchLimits& limits, const search::Reductions& reductions) {
-  ProgressBar bar(std::string(exploration.name));
-  ExploreRequest request{
+problem::Explored explored(const problem::Problem& problem, const search::Exploration& exploration,
+                           const problem::ImplementationChoice& choice,
+                           const search::SearchLimits& limits,
+                           const search::Reductions& reductions) {
+  screen::ProgressBar bar(std::string(exploration.name));
+  problem::ExploreRequest request{
       .exploration = std::string(exploration.name), .limits = limits, .reductions = reductions};
-  cast.play_in(request);
+  choice.play_in(request);
   request.progress = [&](const search::SearchCounts& counts) {
     bar.say(fmt::format("{} states, {} transitions, {} steps deep", counts.states,
                         counts.transitions, counts.depth));
@@ -85,12 +91,12 @@ Explored explored(const Problem& problem, const Exploration& exploration, const 
   return problem.explore(request);
 }
 
-void print_exploration(const Exploration& exploration, Terminal& terminal) {
+void print_exploration(const search::Exploration& exploration, screen::Terminal& terminal) {
   print_exploration(exploration, exploration.bounds_text(), terminal);
 }
 
-void print_exploration(const Exploration& exploration, std::string_view bounds,
-                       Terminal& terminal) {
+void print_exploration(const search::Exploration& exploration, std::string_view bounds,
+                       screen::Terminal& terminal) {
   terminal.paragraph(fmt::format("Search {}: {}.", exploration.name, exploration.title));
   terminal.paragraph(fmt::format("{}; {}.", counted(exploration.nodes, "node"), bounds));
   if (!exploration.opening.empty()) {
@@ -98,7 +104,7 @@ void print_exploration(const Exploration& exploration, std::string_view bounds,
   }
 }
 
-void print_way(const Path& path, Terminal& terminal) {
+void print_way(const problem::Path& path, screen::Terminal& terminal) {
   const Time last = path.entries.empty() ? Time{} : path.entries.back().time;
   for (const trace::Entry& entry : path.entries) {
     // What the last step sends is often what breaks.
@@ -111,14 +117,14 @@ std::string at_step(const check::Verdict& verdict) {
   return fmt::format("at step {}", verdict.time / 1ms);
 }
 
-void print_end_of_way(const Path& path, Terminal& terminal) {
+void print_end_of_way(const problem::Path& path, screen::Terminal& terminal) {
   if (path.broken) print_broken(*path.broken, at_step(*path.broken), terminal);
   if (path.failure) print_failure(*path.failure, terminal);
 }
 
 namespace {
 
-using Entries = std::vector<trace::Entry>;
+using EntryList = std::vector<trace::Entry>;
 
 bool tells(const trace::Entry& entry) {
   return is_shown(entry) || entry.kind == EventKind::send;
@@ -130,8 +136,8 @@ bool tells_or_stores(const trace::Entry& entry) {
 }
 
 // Of one step, from where it tells something on; so many lines at most.
-void print_step(Entries::const_iterator begin, Entries::const_iterator end, std::size_t lines_max,
-                Terminal& terminal) {
+void print_step(EntryList::const_iterator begin, EntryList::const_iterator end,
+                std::size_t lines_max, screen::Terminal& terminal) {
   std::size_t lines = 0;
   for (auto entry = begin; entry != end && entry->time == begin->time; ++entry) {
     if (tells_or_stores(*entry) && ++lines <= lines_max) print_entry(*entry, terminal);
@@ -140,8 +146,8 @@ void print_step(Entries::const_iterator begin, Entries::const_iterator end, std:
 
 // From where it parts from the flaw to its end, which is what counts: if it is long, it is
 // shortened before that.
-void print_rest_of_way(Entries::const_iterator begin, Entries::const_iterator end,
-                       Terminal& terminal) {
+void print_rest_of_way(EntryList::const_iterator begin, EntryList::const_iterator end,
+                       screen::Terminal& terminal) {
   std::vector<const trace::Entry*> told;
   for (auto entry = begin; entry != end; ++entry) {
     const bool is_parting = entry->time == begin->time;
@@ -153,15 +159,15 @@ void print_rest_of_way(Entries::const_iterator begin, Entries::const_iterator en
   for (std::size_t i = 0; i < told.size(); ++i) {
     if (i == head) {
       terminal.line(
-          terminal.styled(Style::faint, fmt::format("        ... {} more lines ...", cut)));
+          terminal.styled(screen::Style::faint, fmt::format("        ... {} more lines ...", cut)));
     }
     if (i < head || i >= head + cut) print_entry(*told[i], terminal);
   }
 }
 
 // Where a flaw and the reference part, and what the flaw does there.
-void print_parting(Entries::const_iterator reference, Entries::const_iterator flawed,
-                   Entries::const_iterator flawed_end, Terminal& terminal) {
+void print_parting(EntryList::const_iterator reference, EntryList::const_iterator flawed,
+                   EntryList::const_iterator flawed_end, screen::Terminal& terminal) {
   const auto step = reference->time / 1ms;
   const std::string where = step == 0 ? std::string("The two differ in the opening already")
                                       : fmt::format("The two are the same up to step {}", step);
@@ -178,14 +184,14 @@ void print_parting(Entries::const_iterator reference, Entries::const_iterator fl
 
 }  // namespace
 
-void print_reference_way(const Problem& problem, const Exploration& exploration, const Path& flawed,
-                         Terminal& terminal) {
-  const Path path = problem.retrace(
+void print_reference_way(const problem::Problem& problem, const search::Exploration& exploration,
+                         const problem::Path& flawed, screen::Terminal& terminal) {
+  const problem::Path path = problem.retrace(
       {.exploration = std::string(exploration.name), .leaves_out = true}, flawed.steps);
   const auto [own, other] = std::mismatch(path.entries.begin(), path.entries.end(),
                                           flawed.entries.begin(), flawed.entries.end());
   terminal.line();
-  terminal.line(terminal.styled(Style::strong, "The reference, the same way"));
+  terminal.line(terminal.styled(screen::Style::strong, "The reference, the same way"));
   if (own != path.entries.end()) {
     print_parting(own, other, flawed.entries.end(), terminal);
   }
@@ -202,7 +208,8 @@ void print_reference_way(const Problem& problem, const Exploration& exploration,
                   path.broken ? path.broken->text.id : "no guarantee"));
 }
 
-std::string exploration_members(const Exploration& exploration, const Explored& explored) {
+std::string exploration_members(const search::Exploration& exploration,
+                                const problem::Explored& explored) {
   const search::SearchOutcome& outcome = explored.outcome;
   constexpr std::array<std::string_view, 7> ends{"complete", "violation", "states", "transitions",
                                                  "calls",    "memory",    "depth"};
@@ -222,4 +229,4 @@ std::string exploration_members(const Exploration& exploration, const Explored& 
       json_array(explored.path.steps));
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

@@ -2,18 +2,19 @@
 #pragma once
 
 #include "common/narration/shrunk_run.hpp"
-#include "apps/dsys/verbs.hpp"
-#include "common/visualizer/recording.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 
 struct Breakdown {
-  const Scenario* scenario = nullptr;
+  const sim::Scenario* scenario = nullptr;
   check::RunOptions run;
   std::vector<check::Verdict> broken;
   std::optional<check::RunFailure> failure;
@@ -22,21 +23,23 @@ struct Breakdown {
 };
 
 // Of a run that is not fine.
-Breakdown breakdown_of(const Scenario& scenario, const check::RunOptions& run,
+Breakdown breakdown_of(const sim::Scenario& scenario, const check::RunOptions& run,
                        const check::RunResult& result);
 
+// The ID of the property that was violated first. A violation at the end of the run counts as last.
+std::string_view first_broken(const std::vector<check::Verdict>& broken);
+
 // Looks for a smaller run that breaks what broke first.
-void shrink(Breakdown& breakdown, const Problem& problem, const Cast& cast);
+void shrink(Breakdown& breakdown, const problem::Problem& problem,
+            const problem::ImplementationChoice& choice);
 
 // What broke, and the command that shows it.
-void print_breakdown(const Problem& problem, const Breakdown& breakdown,
-                     const std::string& implementation, Terminal& terminal);
-
-page::Sight sight_of_breakdown(const Problem& problem, const Cast& cast,
-                               const Breakdown& breakdown);
+void print_breakdown(const problem::Problem& problem, const Breakdown& breakdown,
+                     const std::string& implementation, screen::Terminal& terminal);
 
 // "violations", "failure" and "shrunk", without braces; of none if nothing broke.
-std::string breakdown_members(const Problem& problem, const std::optional<Breakdown>& breakdown,
+std::string breakdown_members(const problem::Problem& problem,
+                              const std::optional<Breakdown>& breakdown,
                               const std::string& implementation);
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

@@ -2,17 +2,23 @@
 
 #include "common/narration/run_report.hpp"
 #include "common/os/parallel_for.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
 #include <mutex>
+#include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 namespace {
 
 // When a run broke: the event, with what showed only at its end last.
@@ -27,15 +33,14 @@ std::uint64_t event_of_break(const check::RunResult& result) {
 
 class Trying {
  public:
-  Trying(const Problem& problem, const Scenario& scenario, const Cast& cast,
-         const CheckOptions& options)
-      : problem_(problem), scenario_(scenario), cast_(cast), options_(options) {
+  Trying(const problem::Problem& problem, const sim::Scenario& scenario,
+         const problem::ImplementationChoice& choice, const FaultSweepOptions& options)
+      : problem_(problem), scenario_(scenario), choice_(choice), options_(options) {
     tried_.scenario = &scenario;
   }
 
-  EveryFault all(CheckProgress* progress) {
+  EveryFault all() {
     check::RunOptions first = options_.run;
-    first.seed = options_.first_seed;
     first.finds_places = true;
     const check::RunResult whole = problem_.run(request_of(first)).result;
     first.finds_places = false;
@@ -49,39 +54,39 @@ class Trying {
       check::RunOptions again = first;
       again.faults.insert(again.faults.end(), misfortunes[i].faults.begin(),
                           misfortunes[i].faults.end());
-      RunRequest request = request_of(again);
+      problem::RunRequest request = request_of(again);
       request.measures = misfortunes[i].mishap == check::Mishap::power_loss;  // its end is told
-      const Recording recording = problem_.run(request);
+      const problem::Recording recording = problem_.run(request);
       const check::RunResult& result = recording.result;
       const std::scoped_lock lock(mutex_);
       const bool is_broken = !recording.fate.empty() && !result.is_fine();
       fates[i] = is_broken ? "something is violated" : recording.fate;
       note(i + 1, again, result);
       tried_.broken_by[misfortunes[i].mishap] += result.is_fine() ? 0 : 1;
-      if (progress != nullptr) progress->show(++done, misfortunes.size());
+      if (options_.progress) options_.progress(++done, misfortunes.size());
       return true;
     });
     for (std::size_t i = 0; i < misfortunes.size(); ++i) {
       if (!fates[i].empty()) note_end(misfortunes[i].moment, fates[i]);
     }
-    if (tried_.first) shrink(*tried_.first, problem_, cast_);
+    if (tried_.first) shrink(*tried_.first, problem_, choice_);
     return std::move(tried_);
   }
 
  private:
   void note_end(const std::string& moment, const std::string& end) {
     auto row = std::find_if(tried_.moments.begin(), tried_.moments.end(),
-                            [&](const Moment& one) { return one.after == moment; });
+                            [&](const CrashPoint& one) { return one.after == moment; });
     if (row == tried_.moments.end()) row = tried_.moments.insert(row, {moment, {}});
     const bool is_new = std::find(row->ends.begin(), row->ends.end(), end) == row->ends.end();
     if (is_new) row->ends.push_back(end);
   }
 
-  RunRequest request_of(const check::RunOptions& run_options) const {
-    RunRequest request{.scenario = std::string(scenario_.name),
-                       .properties = judged_in(problem_, scenario_),
-                       .options = run_options};
-    cast_.play_in(request);
+  problem::RunRequest request_of(const check::RunOptions& run_options) const {
+    problem::RunRequest request{.scenario = std::string(scenario_.name),
+                                .properties = judged_in(problem_, scenario_),
+                                .options = run_options};
+    choice_.play_in(request);
     return request;
   }
 
@@ -97,10 +102,10 @@ class Trying {
     tried_.first = breakdown_of(scenario_, run_options, result);
   }
 
-  const Problem& problem_;
-  const Scenario& scenario_;
-  const Cast& cast_;
-  const CheckOptions& options_;
+  const problem::Problem& problem_;
+  const sim::Scenario& scenario_;
+  const problem::ImplementationChoice& choice_;
+  const FaultSweepOptions& options_;
   std::mutex mutex_;
   std::pair<std::uint64_t, std::size_t> earliest_{};  // event, number of the run
   EveryFault tried_{};
@@ -118,28 +123,29 @@ std::string breaking_mishaps(const EveryFault& tried) {
 
 }  // namespace
 
-EveryFault try_every_fault(const Problem& problem, const Scenario& scenario, const Cast& cast,
-                           const CheckOptions& options, CheckProgress* progress) {
-  return Trying(problem, scenario, cast, options).all(progress);
+EveryFault try_every_fault(const problem::Problem& problem, const sim::Scenario& scenario,
+                           const problem::ImplementationChoice& choice,
+                           const FaultSweepOptions& options) {
+  return Trying(problem, scenario, choice, options).all();
 }
 
-void print_moments(const EveryFault& tried, Terminal& terminal) {
+void print_moments(const EveryFault& tried, screen::Terminal& terminal) {
   if (tried.moments.empty()) return;
   terminal.line();
   terminal.line(terminal.styled(
-      Style::strong, fmt::format("  {:<32} {}", "power fails right after", "in the end")));
-  for (const Moment& one : tried.moments) {
+      screen::Style::strong, fmt::format("  {:<32} {}", "power fails right after", "in the end")));
+  for (const CrashPoint& one : tried.moments) {
     terminal.labelled(fmt::format("  {:<32} ", one.after),
                       fmt::format("{}", fmt::join(one.ends, "; or ")));
   }
 }
 
-void print_every_fault(const Problem& problem, const EveryFault& tried,
-                       const std::string& implementation, Terminal& terminal) {
+void print_every_fault(const problem::Problem& problem, const EveryFault& tried,
+                       const std::string& implementation, screen::Terminal& terminal) {
   const bool fine = tried.broken_runs == 0;
   terminal.line(fmt::format(
       "  {} {:<9} {:<17} {:>5} places {:>6} runs {:>10} events",
-      terminal.styled(fine ? Style::good : Style::bad, fine ? "holds " : "BROKEN"),
+      terminal.styled(fine ? screen::Style::good : screen::Style::bad, fine ? "holds " : "BROKEN"),
       tried.scenario->id, tried.scenario->name, tried.places, tried.runs, tried.events));
   if (fine) return;
   terminal.paragraph(fmt::format("in {} of {} runs ({}); the one that shows it first:",
@@ -148,7 +154,7 @@ void print_every_fault(const Problem& problem, const EveryFault& tried,
   print_breakdown(problem, *tried.first, implementation, terminal);
 }
 
-std::string every_fault_json(const Problem& problem, const EveryFault& tried,
+std::string every_fault_json(const problem::Problem& problem, const EveryFault& tried,
                              const std::string& implementation) {
   std::string broken_by;
   for (const auto& [mishap, runs] : tried.broken_by) {
@@ -156,7 +162,7 @@ std::string every_fault_json(const Problem& problem, const EveryFault& tried,
                              json_quoted(to_string(mishap)), runs);
   }
   std::vector<std::string> moments;
-  for (const Moment& one : tried.moments) {
+  for (const CrashPoint& one : tried.moments) {
     moments.push_back(
         fmt::format(R"({{"after":{},"ends":{}}})", json_quoted(one.after), texts_json(one.ends)));
   }
@@ -169,4 +175,4 @@ std::string every_fault_json(const Problem& problem, const EveryFault& tried,
                      breakdown_members(problem, tried.first, implementation));
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

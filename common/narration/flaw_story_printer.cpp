@@ -1,7 +1,10 @@
 #include "common/narration/flaw_story_printer.hpp"
 
 #include "common/narration/lanes.hpp"
+#include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
@@ -14,10 +17,10 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 namespace {
 
-void print_told_steps(const story::FlawStory& told, Terminal& terminal) {
+void print_told_steps(const story::FlawStory& told, screen::Terminal& terminal) {
   for (std::size_t i = 0; i < told.steps.size(); ++i) {
     const trace::Entry& note = told.steps[i].note;
     const bool is_fault = note.kind == EventKind::fault;
@@ -26,13 +29,15 @@ void print_told_steps(const story::FlawStory& told, Terminal& terminal) {
     const std::string when = told.search != nullptr ? fmt::format("{:>3}", i + 1)
                                                     : fmt::format("{:>5}ms", note.time / 1ms);
     const std::string label =
-        fmt::format("{}{}  {} ", is_mistake ? terminal.styled(Style::bad, ">>") : "  ", when,
-                    name_column(note, terminal));
-    const Style style = is_mistake ? Style::strong : is_fault ? Style::fault : Style::plain;
+        fmt::format("{}{}  {} ", is_mistake ? terminal.styled(screen::Style::bad, ">>") : "  ",
+                    when, name_column(note, terminal));
+    const screen::Style style = is_mistake ? screen::Style::strong
+                                : is_fault ? screen::Style::fault
+                                           : screen::Style::plain;
     terminal.labelled(label, terminal.styled(style, told.steps[i].text()));
     if (!is_mistake) continue;
-    terminal.labelled(terminal.styled(Style::bad, ">>") + std::string(when.size() + 6, ' '),
-                      terminal.styled(Style::bad, "The mistake: ") + told.wrong);
+    terminal.labelled(terminal.styled(screen::Style::bad, ">>") + std::string(when.size() + 6, ' '),
+                      terminal.styled(screen::Style::bad, "The mistake: ") + told.wrong);
   }
 }
 
@@ -51,7 +56,7 @@ std::optional<Arrow> arrow_of(const trace::Entry& note, std::span<const trace::E
 }
 
 // False if there are no lanes on this screen.
-bool print_told_lanes(const story::FlawStory& told, LaneChoice choice, Terminal& terminal) {
+bool print_told_lanes(const story::FlawStory& told, LaneChoice choice, screen::Terminal& terminal) {
   std::vector<Beat> beats;
   for (const story::Step& step : told.steps) {
     beats.push_back({step.note, arrow_of(step.note, told.entries)});
@@ -71,19 +76,19 @@ bool print_told_lanes(const story::FlawStory& told, LaneChoice choice, Terminal&
                                  ? std::to_string(i + 1)
                                  : fmt::format("{}ms", beats[i].entry.time / 1ms);
     const std::string_view mark = i == told.mistake ? ">" : " ";
-    lanes->print(beats[i], fmt::format("{}{:>{}}", terminal.styled(Style::bad, mark), when,
+    lanes->print(beats[i], fmt::format("{}{:>{}}", terminal.styled(screen::Style::bad, mark), when,
                                        Lanes::when_width - 1));
     if (i == told.mistake)
-      lanes->print_more(terminal.styled(Style::bad, "The mistake: ") + told.wrong);
+      lanes->print_more(terminal.styled(screen::Style::bad, "The mistake: ") + told.wrong);
   }
   return true;
 }
 
 }  // namespace
 
-void print_flaw_story(const Problem& problem, const Flaw& flaw, const story::FlawStory& told,
-                      LaneChoice lanes, Terminal& terminal) {
-  terminal.line(terminal.styled(Style::strong, flaw.id));
+void print_flaw_story(const problem::Problem& problem, const check::Flaw& flaw,
+                      const story::FlawStory& told, LaneChoice lanes, screen::Terminal& terminal) {
+  terminal.line(terminal.styled(screen::Style::strong, flaw.id));
   terminal.paragraph(flaw.story);
   terminal.line();
   if (!told.before.empty()) terminal.paragraph(told.before);
@@ -93,7 +98,7 @@ void print_flaw_story(const Problem& problem, const Flaw& flaw, const story::Fla
   const check::Verdict& verdict = told.verdict;
   if (verdict.is_broken()) print_broken(verdict, "", terminal);
   terminal.line();
-  terminal.paragraph(terminal.styled(Style::good, "The reference") + " " + told.reference);
+  terminal.paragraph(terminal.styled(screen::Style::good, "The reference") + " " + told.reference);
   print_command("Every message: ",
                 fmt::format("dsys {} break {} --trace messages", problem.name, flaw.name()),
                 terminal);
@@ -119,4 +124,4 @@ std::string flaw_story_json(const story::FlawStory& told) {
       told.reference_holds);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

@@ -1,19 +1,28 @@
 #include "common/narration/lanes.hpp"
 
-#include "common/narration/run_report.hpp"
 #include "common/core/text.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/terminal/colors.hpp"
 #include "common/terminal/folding.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <set>
+#include <span>
+#include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 namespace {
 
 // In columns. A row is the time, the lanes, a name and a text.
@@ -36,7 +45,7 @@ struct LaneSigns {
   std::string_view cross;
 };
 
-LaneSigns lane_signs(const Terminal& terminal) {
+LaneSigns lane_signs(const screen::Terminal& terminal) {
   if (terminal.unicode()) return {"│", "┊", "─", "▶", "◀", "○", "●", "✗"};
   return {"|", ":", "-", ">", "<", "o", "*", "x"};
 }
@@ -68,7 +77,7 @@ std::optional<Struck> struck_by(const trace::Entry& entry) {
 }
 
 // n1 is not in n12.
-bool names_node(std::string_view sentence, NodeId node) {
+bool mentions_node(std::string_view sentence, NodeId node) {
   const std::string name = " " + to_string(node);
   for (std::size_t at = sentence.find(name); at != std::string_view::npos;
        at = sentence.find(name, at + 1)) {
@@ -84,9 +93,9 @@ bool has_row(EventKind kind) {
          kind != EventKind::restart;
 }
 
-std::string lane_text(const trace::Entry& entry, const Terminal& terminal) {
+std::string lane_text(const trace::Entry& entry, const screen::Terminal& terminal) {
   std::string content = trace::content_of(entry);
-  if (entry.kind == EventKind::fault) return terminal.styled(Style::fault, content);
+  if (entry.kind == EventKind::fault) return terminal.styled(screen::Style::fault, content);
   if (entry.kind == EventKind::note) return content;
   const std::string from = screen::in_own_colour(terminal, entry.peer, to_string(entry.peer));
   if (entry.kind == EventKind::deliver) return fmt::format("from {}: {}", from, content);
@@ -120,7 +129,7 @@ std::optional<Arrow> Arrows::take(const Event& event) {
 void Arrows::add_later(const Event& event, Beat& last) {
   const bool leaves_with_it = event.kind == EventKind::send && event.node == last.entry.node &&
                               event.time == last.entry.time;
-  if (leaves_with_it && !last.arrow && names_node(last.entry.fields, event.peer)) {
+  if (leaves_with_it && !last.arrow && mentions_node(last.entry.fields, event.peer)) {
     last.arrow = Arrow{event.node, event.peer};
   }
 }
@@ -128,7 +137,7 @@ void Arrows::add_later(const Event& event, Beat& last) {
 // --- Lanes ---
 
 std::optional<Lanes> Lanes::begin(LaneChoice choice, TraceForm form, std::vector<NodeId> nodes,
-                                  Terminal& terminal) {
+                                  screen::Terminal& terminal) {
   if (choice == LaneChoice::never || form == TraceForm::none || nodes.empty()) return std::nullopt;
   std::size_t narrowest = 0;
   for (const NodeId node : nodes) narrowest = std::max(narrowest, to_string(node).size() + 1);
@@ -142,7 +151,7 @@ std::optional<Lanes> Lanes::begin(LaneChoice choice, TraceForm form, std::vector
   if (choice == LaneChoice::by_screen && !suit) return std::nullopt;
   if (terminal.height() && each_beside(lanes_text_min) < narrowest) {
     terminal.paragraph(terminal.styled(
-        Style::faint,
+        screen::Style::faint,
         fmt::format("This screen is too narrow for {}.", counted(nodes.size(), "lane"))));
     return std::nullopt;
   }
@@ -165,7 +174,7 @@ std::vector<NodeId> Lanes::cast_of(std::vector<NodeId> nodes, std::span<const Be
   return nodes;
 }
 
-Lanes::Lanes(std::vector<NodeId> nodes, std::size_t lane_width, Terminal& terminal)
+Lanes::Lanes(std::vector<NodeId> nodes, std::size_t lane_width, screen::Terminal& terminal)
     : nodes_(std::move(nodes)), lane_width_(lane_width), terminal_(&terminal) {
   std::sort(nodes_.begin(), nodes_.end());
   // The nodes that do the work first, their clients beside them.
@@ -189,7 +198,7 @@ void Lanes::print(const Beat& beat, std::string_view when) {
 }
 
 void Lanes::print_gap(std::string_view text) {
-  print_rows({}, terminal_->styled(Style::faint, text));
+  print_rows({}, terminal_->styled(screen::Style::faint, text));
 }
 
 void Lanes::pass(const trace::Entry& entry) {
@@ -226,7 +235,7 @@ std::vector<std::string> Lanes::cells_of(const Beat& beat) const {
   const NodeId who = struck ? struck->node : beat.entry.node;
   const std::optional<std::size_t> place = place_of(who);
   if (place && struck && struck->blow == Blow::crash) {
-    cells[*place] = terminal_->styled(Style::bad, signs.cross);
+    cells[*place] = terminal_->styled(screen::Style::bad, signs.cross);
   } else if (place && !(beat.arrow && beat.arrow->is_lost)) {
     cells[*place] = screen::in_own_colour(*terminal_, who, signs.mark);
   }
@@ -259,7 +268,7 @@ void Lanes::print_head(std::string_view legend) {
     if (node != nodes_.back()) names.append(lane_width_ - name.size(), ' ');
   }
   if (!legend.empty())
-    names += std::string(lane_width_, ' ') + terminal_->styled(Style::faint, legend);
+    names += std::string(lane_width_, ' ') + terminal_->styled(screen::Style::faint, legend);
   terminal_->line(names);
   rows_ = 0;
 }
@@ -278,4 +287,4 @@ void Lanes::print_rows(std::string label, std::string_view text) {
   }
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

@@ -1,7 +1,10 @@
 // A run as lanes: a line for each node while it is up, and arrows for messages.
 #pragma once
 
-#include "apps/dsys/verbs.hpp"
+#include "common/core/node_id.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/terminal/terminal.hpp"
+#include "common/trace/trace.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 
 struct Arrow {
   NodeId from{};
@@ -51,7 +54,7 @@ class Lanes {
  public:
   // Prints the head. None if they are not wanted, or if the screen is too narrow for these nodes.
   static std::optional<Lanes> begin(LaneChoice choice, TraceForm form, std::vector<NodeId> nodes,
-                                    Terminal& terminal);
+                                    screen::Terminal& terminal);
 
   // Of these nodes the ones under test, and those of whom the story tells.
   static std::vector<NodeId> cast_of(std::vector<NodeId> nodes, std::span<const Beat> story);
@@ -71,7 +74,7 @@ class Lanes {
  private:
   enum class Life : std::uint8_t { up, paused, down };
 
-  Lanes(std::vector<NodeId> nodes, std::size_t lane_width, Terminal& terminal);
+  Lanes(std::vector<NodeId> nodes, std::size_t lane_width, screen::Terminal& terminal);
 
   std::optional<std::size_t> place_of(NodeId node) const;
   std::vector<std::string> bare_cells() const;
@@ -82,9 +85,9 @@ class Lanes {
 
   std::vector<NodeId> nodes_;
   std::size_t lane_width_;
-  Terminal* terminal_;
+  screen::Terminal* terminal_;
   std::map<NodeId, Life> lives_;
   std::size_t rows_ = 0;  // below the last head
 };
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

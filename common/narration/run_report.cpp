@@ -1,22 +1,27 @@
 #include "common/narration/run_report.hpp"
 
-#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/os/shell_quoting.hpp"
+#include "common/problem/problem.hpp"
 #include "common/terminal/colors.hpp"
 #include "common/terminal/folding.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cstdint>
-#include <filesystem>
-#include <map>
+#include <cstddef>
+#include <optional>
+#include <span>
 #include <sstream>
+#include <string>
 #include <string_view>
+#include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 namespace {
 
 std::string milliseconds(Time time) {
@@ -60,12 +65,13 @@ std::optional<NodeId> first_node_in(std::string_view sentence) {
 }
 
 // "  holds     RF-S1 Election Safety, RF-S3 Log Matching, ..."
-std::string verdict_label(Style style, std::string_view word, const Terminal& terminal) {
+std::string verdict_label(screen::Style style, std::string_view word,
+                          const screen::Terminal& terminal) {
   return "  " + terminal.styled(style, fmt::format("{:<9}", word)) + " ";
 }
 
 void print_properties_with(const check::RunResult& result, check::Verdict::Outcome outcome,
-                           Style style, std::string_view word, Terminal& terminal) {
+                           screen::Style style, std::string_view word, screen::Terminal& terminal) {
   std::vector<std::string> names;
   for (const check::Verdict& one : result.verdicts) {
     if (one.outcome != outcome) continue;
@@ -79,7 +85,7 @@ void print_properties_with(const check::RunResult& result, check::Verdict::Outco
 std::string script_words(const std::vector<std::string>& script) {
   if (script.empty()) return fmt::format(" --script {}", no_script);
   std::string words;
-  for (const std::string& step : script) words += " --script " + shell_word(step);
+  for (const std::string& step : script) words += " --script " + cli::shell_word(step);
   return words;
 }
 
@@ -106,53 +112,34 @@ std::vector<std::string_view> options_of(std::string_view command) {
   return options;
 }
 
-void print_not_judged(const check::RunResult& result, Terminal& terminal) {
+void print_not_judged(const check::RunResult& result, screen::Terminal& terminal) {
   for (const check::Verdict& one : result.verdicts) {
     if (one.outcome != check::Verdict::Outcome::not_judged) continue;
-    terminal.labelled(verdict_label(Style::faint, "open", terminal),
+    terminal.labelled(verdict_label(screen::Style::faint, "open", terminal),
                       fmt::format("{} {}, not judged: {}", one.text.id, one.text.name, one.reason));
   }
 }
 
 }  // namespace
 
-void complain(std::string_view line) {
-  const std::string whole = "dsys: " + printable_line(line, line.size()) + "\n";
-  (void)std::fputs(screen::fitted_to_errors(whole).c_str(), stderr);
-}
-
-void check_files_differ(const std::vector<NamedFile>& written) {
-  namespace files = std::filesystem;
-  std::map<files::path, std::string_view> options;
-  for (const NamedFile& one : written) {
-    std::error_code error;
-    if (one.path.empty() || files::is_other(one.path, error)) continue;
-    const files::path path = files::weakly_canonical(files::absolute(one.path, error), error);
-    if (error) continue;
-    const auto [first, is_new] = options.emplace(path, one.option);
-    if (is_new) continue;
-    throw UsageError(
-        fmt::format("{} and {}: name one file; give each its own", first->second, one.option));
-  }
-}
-
-std::string command_words(const Problem& problem, const DemoOptions& options) {
+std::string command_words(const problem::Problem& problem, const RunSpec& options) {
   std::string words = fmt::format("{} demo --scenario {} --seed {}", problem.name,
-                                  shell_word(options.scenario), options.run.seed);
+                                  cli::shell_word(options.scenario), options.run.seed);
   if (find_alternative(problem, options.implementation) != nullptr) {
     words += fmt::format(" {} {}", problem.alternatives_flag, options.implementation);
   } else if (options.implementation != "reference") {
-    words += " --impl " + shell_word(options.implementation);
+    words += " --impl " + cli::shell_word(options.implementation);
   }
   if (options.run.nodes) words += fmt::format(" --nodes {}", *options.run.nodes);
   if (options.run.length) words += " --length " + to_string(*options.run.length);
   if (options.run.script) words += script_words(*options.run.script);
-  for (const std::string& fault : options.run.faults) words += " --fault " + shell_word(fault);
-  for (const std::string& client : options.run.absent) words += " --without " + shell_word(client);
+  for (const std::string& fault : options.run.faults) words += " --fault " + cli::shell_word(fault);
+  for (const std::string& client : options.run.absent)
+    words += " --without " + cli::shell_word(client);
   return words;
 }
 
-void print_command(std::string_view label, std::string_view command, Terminal& terminal) {
+void print_command(std::string_view label, std::string_view command, screen::Terminal& terminal) {
   const std::size_t limit = std::max(terminal.width(), 40U);
   const std::size_t indent = std::min(label.find_first_not_of(' '), label.size()) + 4;
   const std::vector<std::string_view> options = options_of(command);
@@ -171,10 +158,6 @@ void print_command(std::string_view label, std::string_view command, Terminal& t
   terminal.line();
 }
 
-std::string counted(std::uint64_t count, std::string_view thing) {
-  return fmt::format("{} {}{}", count, thing, count == 1 ? "" : "s");
-}
-
 trace::Detail detail_of(TraceForm form) {
   switch (form) {
     case TraceForm::messages:
@@ -189,12 +172,12 @@ trace::Detail detail_of(TraceForm form) {
   }
 }
 
-std::string name_column(const trace::Entry& entry, const Terminal& terminal) {
-  if (entry.kind == EventKind::fault) return terminal.styled(Style::fault, "-- ");
+std::string name_column(const trace::Entry& entry, const screen::Terminal& terminal) {
+  if (entry.kind == EventKind::fault) return terminal.styled(screen::Style::fault, "-- ");
   return screen::in_own_colour(terminal, entry.node, fmt::format("{:<3}", to_string(entry.node)));
 }
 
-std::string with_node_colours(std::string columns, const Terminal& terminal) {
+std::string with_node_colours(std::string columns, const screen::Terminal& terminal) {
   if (!terminal.colour()) return columns;
   std::string out;
   for (std::string_view rest = columns; !rest.empty();) {
@@ -206,12 +189,13 @@ std::string with_node_colours(std::string columns, const Terminal& terminal) {
   return out;
 }
 
-void print_trace(std::span<const trace::Entry> entries, trace::Detail detail, Terminal& terminal) {
+void print_trace(std::span<const trace::Entry> entries, trace::Detail detail,
+                 screen::Terminal& terminal) {
   for (const trace::Entry& entry : entries) {
     if (!trace::belongs_to(detail, entry.kind)) continue;
     std::string line = trace::text_line(entry);
     if (entry.kind == EventKind::fault) {
-      line = terminal.styled(Style::fault, line);
+      line = terminal.styled(screen::Style::fault, line);
     } else if (terminal.colour()) {
       const std::size_t columns = trace::columns_of(entry).size();
       line.replace(0, columns, with_node_colours(line.substr(0, columns), terminal));
@@ -220,7 +204,7 @@ void print_trace(std::span<const trace::Entry> entries, trace::Detail detail, Te
   }
 }
 
-void print_close_up(std::span<const trace::Entry> entries, Terminal& terminal) {
+void print_close_up(std::span<const trace::Entry> entries, screen::Terminal& terminal) {
   for (const trace::Entry& entry : entries) {
     if (!trace::belongs_to(trace::Detail::messages, entry.kind)) continue;
     terminal.labelled(with_node_colours(trace::columns_of(entry), terminal),
@@ -229,7 +213,8 @@ void print_close_up(std::span<const trace::Entry> entries, Terminal& terminal) {
 }
 
 void print_who_waits(std::span<const trace::Entry> entries, std::span<const trace::Entry> shown,
-                     const check::Verdict& verdict, std::string_view indent, Terminal& terminal) {
+                     const check::Verdict& verdict, std::string_view indent,
+                     screen::Terminal& terminal) {
   constexpr std::size_t lines_max = 5;
   const bool is_liveness = verdict.text.id.find("-L") != std::string_view::npos;
   const auto who = is_liveness ? first_node_in(verdict.reason) : std::nullopt;
@@ -245,7 +230,7 @@ void print_who_waits(std::span<const trace::Entry> entries, std::span<const trac
   print_close_up(last, terminal);
 }
 
-void print_broken(const check::Verdict& verdict, Terminal& terminal) {
+void print_broken(const check::Verdict& verdict, screen::Terminal& terminal) {
   print_broken(verdict,
                verdict.event == 0
                    ? fmt::format("at the end ({})", milliseconds(verdict.time))
@@ -253,21 +238,22 @@ void print_broken(const check::Verdict& verdict, Terminal& terminal) {
                terminal);
 }
 
-void print_broken(const check::Verdict& verdict, const std::string& where, Terminal& terminal) {
-  terminal.labelled(verdict_label(Style::bad, "BROKEN", terminal),
+void print_broken(const check::Verdict& verdict, const std::string& where,
+                  screen::Terminal& terminal) {
+  terminal.labelled(verdict_label(screen::Style::bad, "BROKEN", terminal),
                     fmt::format("{} {}{}{}: {}", verdict.text.id, verdict.text.name,
                                 where.empty() ? "" : ", ", where, verdict.reason));
   terminal.paragraph(
       fmt::format("The guarantee: {} ({})", verdict.text.sentence, verdict.text.source), 12);
 }
 
-void print_failure(const check::RunFailure& failure, Terminal& terminal) {
+void print_failure(const check::RunFailure& failure, screen::Terminal& terminal) {
   constexpr std::size_t given_max = 400;
   const std::string when =
       failure.event == 0
           ? ""
           : fmt::format(", at {} (after event {})", milliseconds(failure.time), failure.event);
-  terminal.labelled(verdict_label(Style::bad, "FAILED", terminal),
+  terminal.labelled(verdict_label(screen::Style::bad, "FAILED", terminal),
                     fmt::format("the program of {} {}{}", failure.node, failure.what, when));
   if (!failure.given.empty()) {
     const bool is_long = failure.given.size() > given_max;
@@ -278,21 +264,23 @@ void print_failure(const check::RunFailure& failure, Terminal& terminal) {
   for (std::string line; std::getline(words, line);) terminal.line("            | " + line);
 }
 
-void print_storm(Terminal& terminal) {
-  terminal.labelled(verdict_label(Style::bad, "STORM", terminal),
+void print_storm(screen::Terminal& terminal) {
+  terminal.labelled(verdict_label(screen::Style::bad, "STORM", terminal),
                     "the run was ended: it would have gone on with ever more messages or timers");
 }
 
-void print_verdicts(const check::RunResult& result, Terminal& terminal) {
+void print_verdicts(const check::RunResult& result, screen::Terminal& terminal) {
   const Time end = result.ending.time;
   terminal.line(fmt::format("Verdicts after {} of {} time, {} events",
                             to_string(result.is_in_real_time ? end - end % 100ms : end),
                             result.is_in_real_time ? "real" : "virtual", result.events));
   if (result.ending.exhausted) print_storm(terminal);
   if (result.failure) print_failure(*result.failure, terminal);
-  print_properties_with(result, check::Verdict::Outcome::holds, Style::good, "holds", terminal);
-  print_properties_with(result, check::Verdict::Outcome::seen, Style::good, "seen", terminal);
-  print_properties_with(result, check::Verdict::Outcome::not_seen, Style::faint, "not seen",
+  print_properties_with(result, check::Verdict::Outcome::holds, screen::Style::good, "holds",
+                        terminal);
+  print_properties_with(result, check::Verdict::Outcome::seen, screen::Style::good, "seen",
+                        terminal);
+  print_properties_with(result, check::Verdict::Outcome::not_seen, screen::Style::faint, "not seen",
                         terminal);
   print_not_judged(result, terminal);
   for (const check::Verdict& one : result.verdicts) {
@@ -336,4 +324,4 @@ std::string json_array(const std::vector<std::string>& elements) {
   return fmt::format("[{}]", fmt::join(elements, ","));
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

@@ -1,17 +1,25 @@
 #include "common/narration/shrunk_run.hpp"
 
-#include "common/narration/run_report.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
+#include "common/core/text.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
 #include "common/simulator/step_text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 namespace {
 
 constexpr std::uint64_t runs_max = 200;
@@ -39,14 +47,15 @@ RunSize size_of(const check::Staging& staging, const check::RunResult& result) {
 // Runs a scenario as it is staged, and says whether it breaks the same.
 class Stage {
  public:
-  Stage(const Problem& problem, const Cast& cast, const Breakage& breakage)
-      : problem_(problem), cast_(cast), breakage_(breakage) {}
+  Stage(const problem::Problem& problem, const problem::ImplementationChoice& choice,
+        const Breakage& breakage)
+      : problem_(problem), choice_(choice), breakage_(breakage) {}
 
   std::optional<ShrunkRun> shrunk() {
-    const check::RunResult whole = run(cast_, breakage_.options);
+    const check::RunResult whole = run(choice_, breakage_.options);
     if (!breaks_the_same(whole)) return std::nullopt;
     // In a run that asks too much of the reference it is no measure.
-    const bool is_reference = cast_.flaw == nullptr && cast_.program == nullptr;
+    const bool is_reference = choice_.flaw == nullptr && choice_.program == nullptr;
     asks_reference_ =
         !breakage_.failure && !is_reference && !breaks_the_same(run({}, breakage_.options));
     const check::Staging start = staging_of(whole);
@@ -57,19 +66,20 @@ class Stage {
                      .before = size_of(start, whole),
                      .after = {},
                      .runs = smallest->runs};
-    shrunk.result = run(cast_, shrunk.options);
+    shrunk.result = run(choice_, shrunk.options);
     shrunk.after = size_of(smallest->staging, shrunk.result);
     if (!breaks_the_same(shrunk.result)) return std::nullopt;
     return shrunk;
   }
 
  private:
-  const Scenario& scenario() const { return *find_scenario(problem_, breakage_.scenario); }
+  const sim::Scenario& scenario() const { return *find_scenario(problem_, breakage_.scenario); }
 
-  check::RunResult run(const Cast& cast, const check::RunOptions& options) const {
-    RunRequest request{.scenario = breakage_.scenario, .options = options};
+  check::RunResult run(const problem::ImplementationChoice& choice,
+                       const check::RunOptions& options) const {
+    problem::RunRequest request{.scenario = breakage_.scenario, .options = options};
     if (!breakage_.property.empty()) request.properties = {breakage_.property};
-    cast.play_in(request);
+    choice.play_in(request);
     return problem_.run(request).result;
   }
   bool breaks_the_same(const check::RunResult& result) const {
@@ -98,7 +108,7 @@ class Stage {
   }
 
   check::ShrinkTask task_of(const check::Staging& start, const std::vector<std::string>& others) {
-    const bool is_program = cast_.program != nullptr;
+    const bool is_program = choice_.program != nullptr;
     return {.start = start,
             .nodes_min = scenario().nodes_min,
             .others = others,
@@ -111,7 +121,7 @@ class Stage {
     check::RunOptions options = options_of(staging);
     options.stop_when_broken = true;
     try {
-      const check::RunResult result = run(cast_, options);
+      const check::RunResult result = run(choice_, options);
       // That costs ten seconds, so once is enough: nothing is made smaller then.
       gave_no_answer_ = result.failure && result.failure->out_of_time;
       check::Trial trial{.breaks = breaks_the_same(result), .events = result.events, .end = {}};
@@ -126,8 +136,8 @@ class Stage {
     }
   }
 
-  const Problem& problem_;
-  const Cast& cast_;
+  const problem::Problem& problem_;
+  const problem::ImplementationChoice& choice_;
   const Breakage& breakage_;
   bool asks_reference_ = false;
   bool gave_no_answer_ = false;  // the program, in some run
@@ -154,15 +164,16 @@ const check::Verdict* ShrunkRun::verdict() const {
   return broken_verdict(result);
 }
 
-std::optional<ShrunkRun> shrunk_run(const Problem& problem, const Cast& cast,
+std::optional<ShrunkRun> shrunk_run(const problem::Problem& problem,
+                                    const problem::ImplementationChoice& choice,
                                     const Breakage& breakage) {
   // A program that does not answer costs ten seconds in each run.
   if (breakage.failure && breakage.failure->out_of_time) return std::nullopt;
-  return Stage(problem, cast, breakage).shrunk();
+  return Stage(problem, choice, breakage).shrunk();
 }
 
 // Clients, where those are not the nodes under test.
-std::string shrunk_sentence(const Problem& problem, const ShrunkRun& run) {
+std::string shrunk_sentence(const problem::Problem& problem, const ShrunkRun& run) {
   std::vector<std::string> before{counted(run.before.events, "event")};
   std::vector<std::string> after{counted(run.after.events, "event")};
   const auto compare = [&](std::size_t left, std::size_t right, std::string_view thing) {
@@ -177,15 +188,15 @@ std::string shrunk_sentence(const Problem& problem, const ShrunkRun& run) {
   return fmt::format("Shrunk from {} to {}.", listed(before), listed(after));
 }
 
-DemoOptions shrunk_demo(const std::string& scenario, const std::string& implementation,
-                        const ShrunkRun& run) {
-  DemoOptions demo{.scenario = scenario, .implementation = implementation, .run = run.options};
+RunSpec shrunk_demo(const std::string& scenario, const std::string& implementation,
+                    const ShrunkRun& run) {
+  RunSpec demo{.scenario = scenario, .implementation = implementation, .run = run.options};
   demo.run.stop_when_broken = false;
   if (demo.run.length == 0ns) demo.run.length = 1ms;  // --length takes no 0
   return demo;
 }
 
-std::string shrunk_json(const Problem& problem, const std::string& scenario,
+std::string shrunk_json(const problem::Problem& problem, const std::string& scenario,
                         const std::string& implementation, const std::optional<ShrunkRun>& run) {
   if (!run) return "null";
   const check::Verdict* const verdict = run->verdict();
@@ -200,4 +211,4 @@ std::string shrunk_json(const Problem& problem, const std::string& scenario,
                       command_words(problem, shrunk_demo(scenario, implementation, *run)))));
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

@@ -2,14 +2,17 @@
 #pragma once
 
 #include "common/fault_injection/shrinker.hpp"
-#include "apps/dsys/verbs.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
-namespace dsys::cli {
+namespace dsys::story {
 
 // How often a program is run to make one run of it smaller. It costs real time: processes are
 // started, and each event is a line to and fro.
@@ -44,23 +47,24 @@ struct ShrunkRun {
 
 // None if nothing could be taken away, or if the run does not break the same when it is made again.
 // What the reference breaks in a smaller run as well is no smaller run: it asks too much.
-std::optional<ShrunkRun> shrunk_run(const Problem& problem, const Cast& cast,
+std::optional<ShrunkRun> shrunk_run(const problem::Problem& problem,
+                                    const problem::ImplementationChoice& choice,
                                     const Breakage& breakage);
 
 // "Shrunk from 1335 events, 5 nodes and 6 faults to 108 events, 3 nodes and 2 faults.", or that
 // nothing can be left out.
-std::string shrunk_sentence(const Problem& problem, const ShrunkRun& run);
+std::string shrunk_sentence(const problem::Problem& problem, const ShrunkRun& run);
 
 // The demo that shows it.
-DemoOptions shrunk_demo(const std::string& scenario, const std::string& implementation,
-                        const ShrunkRun& run);
+RunSpec shrunk_demo(const std::string& scenario, const std::string& implementation,
+                    const ShrunkRun& run);
 
 // "shrunk" in the output of check and grade: null, or
 //   {"events":108,"nodes":3,"others":1,"faults":2,
 //    "from":{"events":1335,"nodes":5,"others":1,"faults":6},
 //    "script":["300ms crash n1"],"without":["c2"],"length_ns":745028000,"runs":57,
 //    "verdict":{...} or null,"failure":{...} or null,"replay":"dsys raft demo ..."}
-std::string shrunk_json(const Problem& problem, const std::string& scenario,
+std::string shrunk_json(const problem::Problem& problem, const std::string& scenario,
                         const std::string& implementation, const std::optional<ShrunkRun>& run);
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

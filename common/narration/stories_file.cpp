@@ -4,8 +4,8 @@
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/problem/scenario_text.hpp"
 #include "common/narration/answer.hpp"
+#include "common/problem/scenario_text.hpp"
 
 #include <fmt/format.h>
 
@@ -19,7 +19,7 @@ namespace dsys::story {
 namespace {
 
 std::vector<Statement> lines_of_book(const problem::Problem& problem) {
-  return statements_of(kept_for_ever(fmt::format("problems/{}/stories.txt", problem.name)),
+  return statements_of(kept_for_ever(fmt::format("problems/{}/harness/stories.txt", problem.name)),
                        text_of(problem.files, "harness/stories.txt"));
 }
 

@@ -1,14 +1,19 @@
 #include "common/narration/story_printer.hpp"
 
 #include "common/narration/run_report.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
+#include <cstddef>
 #include <map>
+#include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 namespace {
 
 struct StoryLine {
@@ -66,7 +71,8 @@ std::vector<StoryLine> folded(const std::vector<StoryLine>& lines) {
   return kept;
 }
 
-void print_story_line(const StoryLine& line, std::optional<Lanes>& lanes, Terminal& terminal) {
+void print_story_line(const StoryLine& line, std::optional<Lanes>& lanes,
+                      screen::Terminal& terminal) {
   if (line.alike > 0) {
     return print_gap(
         fmt::format("{} more like these, until {}ms", line.alike, line.last_alike / 1ms), lanes,
@@ -83,19 +89,20 @@ void print_story_line(const StoryLine& line, std::optional<Lanes>& lanes, Termin
   if (lanes) return lanes->print(beat);
   terminal.labelled(
       fmt::format("{:>6}ms  {} ", entry.time / 1ms, name_column(entry, terminal)),
-      terminal.styled(entry.kind == EventKind::fault ? Style::fault : Style::plain, entry.fields));
+      terminal.styled(entry.kind == EventKind::fault ? screen::Style::fault : screen::Style::plain,
+                      entry.fields));
 }
 
 }  // namespace
 
-void print_gap(std::string_view text, std::optional<Lanes>& lanes, Terminal& terminal) {
+void print_gap(std::string_view text, std::optional<Lanes>& lanes, screen::Terminal& terminal) {
   const std::string gap = fmt::format("... {} ...", text);
   if (lanes) return lanes->print_gap(gap);
-  terminal.line(terminal.styled(Style::faint, "          " + gap));
+  terminal.line(terminal.styled(screen::Style::faint, "          " + gap));
 }
 
 void print_story(std::span<const Beat> story, std::size_t lines_max, std::optional<Lanes>& lanes,
-                 Terminal& terminal) {
+                 screen::Terminal& terminal) {
   std::vector<StoryLine> lines = lines_of_story(story);
   if (lines.size() > lines_max) lines = folded(lines);
   const bool is_short = lines.size() <= lines_max;
@@ -109,7 +116,8 @@ void print_story(std::span<const Beat> story, std::size_t lines_max, std::option
   for (std::size_t i = tail; i < lines.size(); ++i) print_story_line(lines[i], lanes, terminal);
 }
 
-void print_story(std::span<const trace::Entry> entries, std::size_t lines_max, Terminal& terminal) {
+void print_story(std::span<const trace::Entry> entries, std::size_t lines_max,
+                 screen::Terminal& terminal) {
   std::vector<Beat> story;
   for (const trace::Entry& entry : entries) {
     if (trace::belongs_to(trace::Detail::story, entry.kind)) story.push_back({entry});
@@ -118,4 +126,4 @@ void print_story(std::span<const trace::Entry> entries, std::size_t lines_max, T
   print_story(story, lines_max, none, terminal);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

@@ -1,6 +1,10 @@
 #include "common/narration/verdict_printer.hpp"
 
+#include "common/core/text.hpp"
+#include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::story {
 namespace {
 
 std::vector<std::string_view> names_with(const check::RunResult& result,
@@ -22,7 +26,8 @@ std::vector<std::string_view> names_with(const check::RunResult& result,
   return names;
 }
 
-void tell_what_holds(const Problem& problem, const check::RunResult& result, Terminal& terminal) {
+void tell_what_holds(const problem::Problem& problem, const check::RunResult& result,
+                     screen::Terminal& terminal) {
   const auto holding = names_with(result, check::Verdict::Outcome::holds);
   if (holding.empty()) return;
   const std::string some = holding.size() == 1 ? fmt::format("guarantee \"{}\" holds", holding[0])
@@ -34,16 +39,17 @@ void tell_what_holds(const Problem& problem, const check::RunResult& result, Ter
   } else if (result.any_broken()) {
     sentence = has_open && holding.size() > 1 ? some : "The other " + some;
   } else {
-    sentence = terminal.styled(Style::good, (holding.size() == 1 ? "The "
-                                             : has_open          ? ""
-                                                                 : "All ") +
-                                                some);
+    sentence = terminal.styled(screen::Style::good, (holding.size() == 1 ? "The "
+                                                     : has_open          ? ""
+                                                                         : "All ") +
+                                                        some);
   }
   if (holding.size() > 1) sentence += fmt::format(" (`dsys {} list` has them)", problem.name);
   terminal.paragraph(sentence + ".");
 }
 
-void tell_briefly(const Problem& problem, const check::RunResult& result, Terminal& terminal) {
+void tell_briefly(const problem::Problem& problem, const check::RunResult& result,
+                  screen::Terminal& terminal) {
   if (result.ending.exhausted) print_storm(terminal);
   if (result.failure) print_failure(*result.failure, terminal);
   for (const check::Verdict& one : result.verdicts) {
@@ -58,8 +64,8 @@ void tell_briefly(const Problem& problem, const check::RunResult& result, Termin
 
 }  // namespace
 
-void tell_verdicts(const Problem& problem, const check::RunResult& result, VerdictForm form,
-                   Terminal& terminal) {
+void tell_verdicts(const problem::Problem& problem, const check::RunResult& result,
+                   VerdictForm form, screen::Terminal& terminal) {
   if (form == VerdictForm::each) {
     print_verdicts(result, terminal);
   } else {
@@ -70,8 +76,8 @@ void tell_verdicts(const Problem& problem, const check::RunResult& result, Verdi
   const bool has_seen = !names_with(result, check::Verdict::Outcome::seen).empty();
   if (!result.is_fine() || unseen.empty() || has_seen) return;
   terminal.paragraph(terminal.styled(
-      Style::fault, fmt::format("That says little, as this did not happen in the run: {}.",
-                                fmt::join(unseen, "; "))));
+      screen::Style::fault, fmt::format("That says little, as this did not happen in the run: {}.",
+                                        fmt::join(unseen, "; "))));
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

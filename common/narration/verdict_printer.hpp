@@ -1,11 +1,13 @@
 // The verdicts on a run, for a person: what is broken, and the rest in a sentence.
 #pragma once
 
-#include "apps/dsys/verbs.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 
-namespace dsys::cli {
+namespace dsys::story {
 
-void tell_verdicts(const Problem& problem, const check::RunResult& result, VerdictForm form,
-                   Terminal& terminal);
+void tell_verdicts(const problem::Problem& problem, const check::RunResult& result,
+                   VerdictForm form, screen::Terminal& terminal);
 
-}  // namespace dsys::cli
+}  // namespace dsys::story

@@ -38,11 +38,11 @@ Problem with_texts(Problem problem) {
     return reader(problem, path, text_of(problem.files, file));
   };
   problem.reading = text_of(problem.files, "README.md");
-  Repertory repertory = read(read_scenarios, "scenarios.txt");
+  Repertory repertory = read(read_scenarios, "harness/scenarios.txt");
   problem.scenarios = std::move(repertory.scenarios);
   sort_by_id(problem.scenarios);
   problem.explorations = std::move(repertory.explorations);
-  problem.rubric = read(read_rubric, "grading.txt");
+  problem.rubric = read(read_rubric, "harness/grading.txt");
   return problem;
 }
 

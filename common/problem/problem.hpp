@@ -1,17 +1,17 @@
 // A problem: what it is called, its parts, and how they are run.
 #pragma once
 
+#include "common/core/embedded.hpp"
+#include "common/model_checker/exploration.hpp"
+#include "common/model_checker/outcome.hpp"
 #include "common/node_protocol/program.hpp"
 #include "common/node_protocol/protocol_types.hpp"
+#include "common/problem/rubric.hpp"
 #include "common/properties/efficiency.hpp"
 #include "common/properties/flaw.hpp"
 #include "common/properties/property.hpp"
 #include "common/properties/run.hpp"
 #include "common/properties/summary.hpp"
-#include "common/core/embedded.hpp"
-#include "common/model_checker/exploration.hpp"
-#include "common/model_checker/outcome.hpp"
-#include "common/problem/rubric.hpp"
 #include "common/trace/trace.hpp"
 
 #include <cstddef>
@@ -154,7 +154,7 @@ struct Problem {
   std::string_view reading{};  // README.md: the study reading, Markdown
   std::vector<sim::Scenario> scenarios{};
   std::vector<search::Exploration> explorations{};
-  study::Rubric rubric{};
+  Rubric rubric{};
 
   Recording run(const RunRequest& request) const;
   check::RunResult run(const sim::Scenario& scenario, const Implementation& nodes,

@@ -10,8 +10,9 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::study {
+namespace dsys::problem {
 
+constexpr std::uint64_t seeds_of_grading = 5;  // a scenario runs with seeds 1 through this
 constexpr std::size_t runs_of_mishap = 60;
 
 // A scenario that is run once as it is, and again with each of these faults at each moment.
@@ -28,7 +29,7 @@ struct Drill {
 struct Check {
   unsigned points = 0;
   // Each must hold in every run of every scenario and drill of the check. One that must always hold
-  // is judged in all other runs too: see demand.hpp for who pays there.
+  // is judged in all other runs too: see grading/run_plan.hpp for who pays there.
   std::vector<std::string_view> properties;
   std::vector<std::string_view> scenarios;
   // Each must be seen in every scenario, in some run: whoever does nothing earns nothing. In drills
@@ -72,4 +73,4 @@ struct Rubric {
 unsigned points_of(const Group& group);
 unsigned points_of(const Rubric& rubric);
 
-}  // namespace dsys::study
+}  // namespace dsys::problem

@@ -2,9 +2,9 @@
 
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
-#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/grading/scoring.hpp"
+#include "common/formats/statements.hpp"
+#include "common/problem/rubric.hpp"
 #include "common/trace/notation.hpp"
 
 #include <fmt/format.h>
@@ -23,7 +23,7 @@ class RubricReader {
     for (const Mishap one : check::all_mishaps()) faults_.push_back({to_string(one), {one}});
   }
 
-  study::Rubric read(const std::vector<Statement>& lines) {
+  Rubric read(const std::vector<Statement>& lines) {
     for (const Statement& line : lines) line.blamed_for([&] { take(line.word, line.rest); });
     return std::move(rubric_);
   }
@@ -55,7 +55,7 @@ class RubricReader {
     } else if (word == "everywhere") {
       while (!rest.empty()) rubric_.everywhere.push_back(property(take_until(rest, ' ')));
     } else if (word == "seeds") {
-      const auto seeds = parse_whole(word, take_until(rest, ':'), 1, study::seeds_of_grading);
+      const auto seeds = parse_whole(word, take_until(rest, ':'), 1, seeds_of_grading);
       while (!rest.empty()) rubric_.seeds[scenario(take_until(rest, ' '))] = seeds;
     } else if (word == "measure") {
       rubric_.efficiency_scenario = scenario(rest);
@@ -67,9 +67,9 @@ class RubricReader {
   }
 
   // "8 for CP-S1 CP-S7 seeing CP-W1 in two-writers half-cut"
-  study::Check check_written(std::string_view rest) const {
-    study::Check made{
-        .points = static_cast<unsigned>(parse_whole("points", take_until(rest, ' '), 0, 100))};
+  Check check_written(std::string_view rest) const {
+    Check made{.points =
+                   static_cast<unsigned>(parse_whole("points", take_until(rest, ' '), 0, 100))};
     std::string_view clause;
     while (!rest.empty()) {
       const std::string_view word = take_until(rest, ' ');
@@ -85,9 +85,9 @@ class RubricReader {
   }
 
   // "two-writers two-carts for=105ms most=20 pairs=40: messages, power loss"
-  void add_drills(std::string_view rest, study::Check& into) const {
+  void add_drills(std::string_view rest, Check& into) const {
     const std::vector<std::string_view> words = pieces_between(take_until(rest, ':'), ' ');
-    study::Drill drill{.mishaps = mishaps_of(rest)};
+    Drill drill{.mishaps = mishaps_of(rest)};
     std::vector<std::string_view> names;
     for (std::string_view value : words) {
       const std::string_view name = take_until(value, '=');
@@ -126,10 +126,10 @@ class RubricReader {
     if (rows.empty()) throw UsageError(fmt::format("a line `{}` must stand before it", word));
     return rows.back();
   }
-  study::Group& group() { return last(last(rubric_.stages, "stage").groups, "group"); }
+  Group& group() { return last(last(rubric_.stages, "stage").groups, "group"); }
 
   const Problem& problem_;
-  study::Rubric rubric_;
+  Rubric rubric_;
   std::vector<Faults> faults_{
       {"none", {}},
       {"all", check::all_mishaps()},
@@ -139,7 +139,7 @@ class RubricReader {
 
 }  // namespace
 
-study::Rubric read_rubric(const Problem& problem, std::string_view file, std::string_view text) {
+Rubric read_rubric(const Problem& problem, std::string_view file, std::string_view text) {
   return RubricReader(problem).read(statements_of(file, text));
 }
 

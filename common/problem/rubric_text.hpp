@@ -2,6 +2,7 @@
 #pragma once
 
 #include "common/problem/problem.hpp"
+#include "common/problem/rubric.hpp"
 
 #include <string_view>
 
@@ -9,6 +10,6 @@ namespace dsys::problem {
 
 // It points into the text. A line that is wrong, or names what the problem does not have, is a
 // UsageError that names it.
-study::Rubric read_rubric(const Problem& problem, std::string_view file, std::string_view text);
+Rubric read_rubric(const Problem& problem, std::string_view file, std::string_view text);
 
 }  // namespace dsys::problem

@@ -1,19 +1,21 @@
 #include "common/starter_kits/declarations.hpp"
 
-#include "common/formats/json.hpp"
-#include "common/starter_kits/template.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/time.hpp"
+#include "common/formats/json.hpp"
+#include "common/starter_kits/template.hpp"
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <initializer_list>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 using bridge::FieldType;
@@ -23,7 +25,7 @@ using bridge::TypeGroup;
 // A call with more arguments than that is read by nobody.
 constexpr std::size_t fields_by_place_max = 6;
 
-bool is_blank(const Type& type, const Json& standard) {
+bool is_blank(const Type& type, const cli::Json& standard) {
   if (standard.is_null() || type.kind == TypeKind::structure) return true;
   if (standard.is_array()) return standard.empty();
   const std::string text = standard.is_string() ? standard.get<std::string>() : "?";
@@ -35,13 +37,13 @@ bool may_be_null(const Type& type) {
 }
 
 // As in a comment: "default 150ms".
-std::string told(const Type& type, const Json& standard) {
+std::string told(const Type& type, const cli::Json& standard) {
   return type.kind == TypeKind::duration ? to_string(Duration(standard.get<std::int64_t>()))
                                          : standard.dump();
 }
 
-Json field_json(const Language& language, const FieldType& field) {
-  const Json standard = Json::parse(field.standard);
+cli::Json field_json(const Language& language, const FieldType& field) {
+  const cli::Json standard = cli::Json::parse(field.standard);
   const TypeKind kind = field.holds->kind;
   const std::string name = language.name_of(field.name, "fields");
   const bool blank = is_blank(*field.holds, standard);
@@ -72,9 +74,9 @@ constexpr std::array<GroupStyle, 6> group_styles{{{"values", "Values inside othe
                                                   {"outputs", "Outputs", "Output"},
                                                   {"config", "Configuration", "Value"}}};
 
-Json type_json(const Language& language, const NamedType& type, const GroupStyle& style) {
+cli::Json type_json(const Language& language, const NamedType& type, const GroupStyle& style) {
   const bool is_made = style.name != "config";  // it is only read
-  Json fields = Json::array();
+  cli::Json fields = cli::Json::array();
   for (const FieldType& field : type.fields) fields.push_back(field_json(language, field));
   return {{"name", type.name},
           {"kind", style.kind},
@@ -85,8 +87,8 @@ Json type_json(const Language& language, const NamedType& type, const GroupStyle
           {"arguments", with_places(fields)}};
 }
 
-Json enumeration_json(const Language& language, const Type& enumeration) {
-  Json enumerators = Json::array();
+cli::Json enumeration_json(const Language& language, const Type& enumeration) {
+  cli::Json enumerators = cli::Json::array();
   for (const Enumerator& one : enumeration.enumerators) {
     const std::string wire(one.name);
     enumerators.push_back({{"wire", wire}, {"enumerator", language.name_of(wire, "enumerators")}});
@@ -102,8 +104,9 @@ const TypeGroup& group_named(const std::vector<TypeGroup>& protocol, std::string
   return *found;
 }
 
-Json names_in(const std::vector<TypeGroup>& protocol, std::initializer_list<const char*> groups) {
-  Json names = Json::array();
+cli::Json names_in(const std::vector<TypeGroup>& protocol,
+                   std::initializer_list<const char*> groups) {
+  cli::Json names = cli::Json::array();
   for (const char* const group : groups) {
     for (const NamedType& type : group_named(protocol, group).types) {
       names.push_back({{"name", type.name}});
@@ -112,25 +115,26 @@ Json names_in(const std::vector<TypeGroup>& protocol, std::initializer_list<cons
   return with_places(std::move(names));
 }
 
-Json groups_json(const Language& language, const std::vector<TypeGroup>& protocol) {
-  Json groups = Json::array();
-  Json enumerations = Json::array();
+cli::Json groups_json(const Language& language, const std::vector<TypeGroup>& protocol) {
+  cli::Json groups = cli::Json::array();
+  cli::Json enumerations = cli::Json::array();
   for (const Type* const one : bridge::enumerations_in(protocol)) {
     enumerations.push_back(enumeration_json(language, *one));
   }
   if (!enumerations.empty()) {
     groups.push_back({{"title", "Enumerations"},
                       {"enumerations", std::move(enumerations)},
-                      {"types", Json::array()}});
+                      {"types", cli::Json::array()}});
   }
   for (const GroupStyle& style : group_styles) {
-    Json types = Json::array();
+    cli::Json types = cli::Json::array();
     for (const NamedType& type : group_named(protocol, style.name).types) {
       types.push_back(type_json(language, type, style));
     }
     if (types.empty()) continue;
-    groups.push_back(
-        {{"title", style.title}, {"enumerations", Json::array()}, {"types", std::move(types)}});
+    groups.push_back({{"title", style.title},
+                      {"enumerations", cli::Json::array()},
+                      {"types", std::move(types)}});
   }
   return groups;
 }
@@ -156,15 +160,15 @@ bool has_durations(const std::vector<TypeGroup>& protocol) {
 KitFile declare_types(const problem::Problem& problem, std::string_view language_template) {
   const Language language{language_template};
   const std::vector<TypeGroup> protocol = problem.protocol();
-  const Json values{{"problem", problem.name},
-                    {"role", problem.role},
-                    {"durations", has_durations(protocol)},
-                    {"messages", names_in(protocol, {"messages"})},
-                    {"timers", names_in(protocol, {"timers"})},
-                    {"config", names_in(protocol, {"config"})},
-                    {"arriving", names_in(protocol, {"messages", "timers", "records"})},
-                    {"groups", groups_json(language, protocol)}};
+  const cli::Json values{{"problem", problem.name},
+                         {"role", problem.role},
+                         {"durations", has_durations(protocol)},
+                         {"messages", names_in(protocol, {"messages"})},
+                         {"timers", names_in(protocol, {"timers"})},
+                         {"config", names_in(protocol, {"config"})},
+                         {"arriving", names_in(protocol, {"messages", "timers", "records"})},
+                         {"groups", groups_json(language, protocol)}};
   return language.filled(values);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

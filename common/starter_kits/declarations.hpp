@@ -15,13 +15,13 @@
 //         or open (the standard value does not tell the type)
 #pragma once
 
-#include "common/starter_kits/language.hpp"
 #include "common/problem/problem.hpp"
+#include "common/starter_kits/language.hpp"
 
 #include <string_view>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 
 KitFile declare_types(const problem::Problem& problem, std::string_view language_template);
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

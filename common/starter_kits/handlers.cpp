@@ -7,11 +7,18 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <set>
+#include <span>
 #include <sstream>
+#include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 struct StatementForm {
@@ -250,4 +257,4 @@ std::string with_mentions(std::string_view text,
   return spelled.append(text);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 
 // `keyword words: text`, with the lines `language| code` below it.
 struct Statement {
@@ -55,4 +55,4 @@ struct Mention {
 std::string with_mentions(std::string_view text,
                           const std::function<std::string(const Mention&)>& spell);
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

@@ -1,20 +1,27 @@
 #include "common/starter_kits/kit.hpp"
 
-#include "common/node_protocol/program.hpp"
-#include "common/formats/json.hpp"
-#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
-#include "common/os/text_file.hpp"
+#include "common/formats/json.hpp"
 #include "common/formats/strict_json.hpp"
+#include "common/node_protocol/program.hpp"
+#include "common/os/shell_quoting.hpp"
+#include "common/os/text_file.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/progress_bar.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 constexpr std::size_t kit_size_max = 1U << 20U;
@@ -33,17 +40,17 @@ constexpr std::string_view example_kit =
     R"({"problem":"raft","build":[["c++","-o","node","node.cpp"]],"run":["./node"]})";
 
 // Words are shown as they are, since a shell may be given them again.
-bool is_word(const Json& json) {
+bool is_word(const cli::Json& json) {
   return json.is_string() && json == printable(json.get_ref<const std::string&>());
 }
 
-bool is_word_list(const Json& json) {
+bool is_word_list(const cli::Json& json) {
   return json.is_array() && !json.empty() && std::all_of(json.begin(), json.end(), is_word);
 }
 
-bool is_kit(const Json& json) {
+bool is_kit(const cli::Json& json) {
   if (!json.is_object() || !json.contains("problem") || !json.contains("run")) return false;
-  const Json build = json.value("build", Json::array());
+  const cli::Json build = json.value("build", cli::Json::array());
   return json["problem"].is_string() && is_word_list(json["run"]) && build.is_array() &&
          std::all_of(build.begin(), build.end(), is_word_list);
 }
@@ -60,13 +67,13 @@ Kit read_kit(const std::string& directory) {
                     in_quotes(directory)));
   }
   JsonFault fault;
-  const Json json = parse_strictly(*text, fault).value_or(Json());
+  const cli::Json json = parse_strictly(*text, fault).value_or(cli::Json());
   if (!is_kit(json)) {
     throw UsageError(fmt::format(
         "{}: {}must be an object such as {}", in_quotes(path),
         fault.complaint.empty() ? "" : complaint_with_place(*text, fault) + "; it ", example_kit));
   }
-  const Json language = json.value("language", Json());
+  const cli::Json language = json.value("language", cli::Json());
   return {.directory = directory,
           .problem = json["problem"].get<std::string>(),
           .build = json.value("build", std::vector<WordList>{}),
@@ -74,7 +81,7 @@ Kit read_kit(const std::string& directory) {
           .language = language.is_string() ? language.get<std::string>() : ""};
 }
 
-void check_problem_of(const Kit& kit, const Problem& problem) {
+void check_problem_of(const Kit& kit, const problem::Problem& problem) {
   if (kit.problem != problem.name) {
     throw UsageError(fmt::format("{}: its dsys.json is of problem {}; name that one in place of {}",
                                  in_quotes(kit.directory), in_quotes(kit.problem), problem.name));
@@ -85,9 +92,9 @@ namespace {
 
 // Runs the build commands. The output of the first that fails; none: all is built.
 std::optional<std::string> build_kit(const Kit& kit) {
-  ProgressBar bar("building");
+  screen::ProgressBar bar("building");
   for (const WordList& words : kit.build) {
-    const std::string command = shell_words(words);
+    const std::string command = cli::shell_words(words);
     try {
       bridge::Program build({.words = command + " 2>&1", .directory = kit.directory}, build_limits);
       const bridge::Program::Finished finished =
@@ -102,10 +109,11 @@ std::optional<std::string> build_kit(const Kit& kit) {
 
 }  // namespace
 
-BuiltProgram built_program(const Problem& problem, const std::string& directory) {
+BuiltProgram built_program(const problem::Problem& problem, const std::string& directory) {
   const Kit kit = read_kit(directory);
   check_problem_of(kit, problem);
-  return {.cast = played_by(problem, {.words = shell_words(kit.run), .directory = kit.directory}),
+  return {.implementation = problem::played_by(
+              problem, {.words = cli::shell_words(kit.run), .directory = kit.directory}),
           .complaint = build_kit(kit)};
 }
 
@@ -119,9 +127,9 @@ bool is_by_product(std::string_view name) {
   return begins('.') || name == "__pycache__" || is_of_emacs || is_of_vim || is_copy;
 }
 
-void print_complaint(const BuiltProgram& program, Terminal& terminal) {
-  terminal.line(terminal.styled(Style::bad, "It does not build:"));
+void print_complaint(const BuiltProgram& program, screen::Terminal& terminal) {
+  terminal.line(terminal.styled(screen::Style::bad, "It does not build:"));
   terminal.line(*program.complaint);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

@@ -1,18 +1,23 @@
 #include "common/starter_kits/language.hpp"
 
-#include "common/starter_kits/template.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/time.hpp"
+#include "common/starter_kits/template.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
+#include <cstddef>
+#include <cstdint>
+#include <map>
 #include <sstream>
+#include <string>
+#include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 std::string raised(std::string word) {
@@ -87,7 +92,7 @@ std::string Language::type_of(const Type& type, Boxed boxed) const {
   return with_inside(text, "{}", type_of(*type.element, Boxed::yes));
 }
 
-std::string Language::standard_of(const Type& type, const Json& value) const {
+std::string Language::standard_of(const Type& type, const cli::Json& value) const {
   switch (type.kind) {
     case TypeKind::boolean:
       return word(value.get<bool>() ? "true" : "false");
@@ -162,16 +167,16 @@ std::string Language::duration_of(std::int64_t nanoseconds) const {
   return with_inside(word("milliseconds"), "{}", std::to_string(duration / 1ms));
 }
 
-std::string Language::list_of(const Type& inside, const Json& values) const {
+std::string Language::list_of(const Type& inside, const cli::Json& values) const {
   if (values.empty()) return word("empty list");
   std::vector<std::string> elements;
-  for (const Json& value : values) elements.push_back(standard_of(inside, value));
+  for (const cli::Json& value : values) elements.push_back(standard_of(inside, value));
   return with_inside(word("list of"), "{}", fmt::format("{}", fmt::join(elements, ", ")));
 }
 
-KitFile Language::filled(const Json& values) const {
+KitFile Language::filled(const cli::Json& values) const {
   return {.path = word("file"),
           .text = with_blank_lines(fill_template(body_, values), std::stoul(word("blank lines")))};
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

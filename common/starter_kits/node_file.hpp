@@ -22,15 +22,15 @@
 //     action (with name), function (with name, parameter, type, result)
 #pragma once
 
+#include "common/problem/problem.hpp"
 #include "common/starter_kits/handlers.hpp"
 #include "common/starter_kits/language.hpp"
-#include "common/problem/problem.hpp"
 
 #include <string>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 
 KitFile first_file_of(const problem::Problem& problem, const Handlers& handlers,
                       const std::string& language_name, const Language& language);
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

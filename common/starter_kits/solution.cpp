@@ -1,26 +1,31 @@
 #include "common/starter_kits/solution.hpp"
 
-#include "common/starter_kits/handlers.hpp"
-#include "common/starter_kits/kit.hpp"
-#include "common/study/progress_tracking.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/starter_kits/source_functions.hpp"
 #include "common/core/embedded.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/terminal/pager.hpp"
 #include "common/os/text_file.hpp"
+#include "common/problem/problem.hpp"
+#include "common/starter_kits/handlers.hpp"
+#include "common/starter_kits/kit.hpp"
+#include "common/starter_kits/kit_writer.hpp"
+#include "common/starter_kits/source_functions.hpp"
+#include "common/study/progress_tracking.hpp"
+#include "common/terminal/pager.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <filesystem>
 #include <optional>
 #include <set>
 #include <span>
+#include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -30,7 +35,7 @@ extern const std::span<const EmbeddedFile> embedded_files;
 
 }  // namespace dsys::solutions
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 namespace files = std::filesystem;
@@ -66,7 +71,7 @@ struct OwnProgram {
 };
 
 // The files of the folder, but for those that came with the kit.
-OwnProgram own_program(const Problem& problem, const std::string& directory) {
+OwnProgram own_program(const problem::Problem& problem, const std::string& directory) {
   constexpr std::size_t size_max = 1U << 20U;
   const Kit kit = read_kit(directory);
   check_problem_of(kit, problem);
@@ -97,9 +102,9 @@ struct KitHandler {
   std::string entry{};  // which does its work in a program that lacks it; may be empty
 };
 
-std::vector<KitHandler> handlers_of(const Problem& problem) {
-  const Handlers handlers =
-      read_handlers(text_of(problem.files, "harness/handlers.txt"), problem.protocol(), kit_languages());
+std::vector<KitHandler> handlers_of(const problem::Problem& problem) {
+  const Handlers handlers = read_handlers(text_of(problem.files, "harness/handlers.txt"),
+                                          problem.protocol(), kit_languages());
   std::vector<KitHandler> all;
   std::string section;
   for (const Statement& one : handlers.statements) {
@@ -211,10 +216,10 @@ CodeLines code_within(const CodeLines& lines, std::size_t width) {
 
 class SolutionPage {
  public:
-  explicit SolutionPage(Terminal& terminal)
+  explicit SolutionPage(screen::Terminal& terminal)
       : terminal_(terminal), width_(std::max(terminal.width(), 40U)) {}
 
-  void prose(std::string_view text, Style style = Style::plain) {
+  void prose(std::string_view text, screen::Style style = screen::Style::plain) {
     for (const std::string& row : lines_within(text, std::min<std::size_t>(width_, 100))) {
       rows_.push_back(terminal_.styled(style, row));
     }
@@ -224,7 +229,7 @@ class SolutionPage {
     std::string row = fmt::format("{0}{0} {1} ", dash(), name);
     while (columns_of(row) < width_) row += dash();
     prose("");
-    rows_.push_back(terminal_.styled(Style::node, row));
+    rows_.push_back(terminal_.styled(screen::Style::node, row));
   }
 
   void alone(const CodeLines& lines) {
@@ -235,10 +240,10 @@ class SolutionPage {
 
   void both(const CodeLines& own, const CodeLines& reference) {
     if (width_ >= width_for_two) return side_by_side(own, reference);
-    prose("Yours", Style::faint);
+    prose("Yours", screen::Style::faint);
     alone(own);
     prose("");
-    prose("The reference's", Style::faint);
+    prose("The reference's", screen::Style::faint);
     alone(reference);
   }
 
@@ -255,11 +260,11 @@ class SolutionPage {
     const std::size_t half = (width_ - 3) / 2;
     CodeLines left = code_within(own, half);
     CodeLines right = code_within(reference, half);
-    left.insert(left.begin(), terminal_.styled(Style::faint, "Yours"));
-    right.insert(right.begin(), terminal_.styled(Style::faint, "The reference's"));
+    left.insert(left.begin(), terminal_.styled(screen::Style::faint, "Yours"));
+    right.insert(right.begin(), terminal_.styled(screen::Style::faint, "The reference's"));
     left.resize(std::max(left.size(), right.size()));
     right.resize(left.size());
-    const std::string bar = terminal_.styled(Style::faint, terminal_.unicode() ? "│" : "|");
+    const std::string bar = terminal_.styled(screen::Style::faint, terminal_.unicode() ? "│" : "|");
     for (std::size_t i = 0; i < left.size(); ++i) {
       rows_.push_back(fmt::format("{}{} {}{}{}", left[i],
                                   std::string(half - columns_of(left[i]), ' '), bar,
@@ -267,7 +272,7 @@ class SolutionPage {
     }
   }
 
-  Terminal& terminal_;
+  screen::Terminal& terminal_;
   std::size_t width_;
   std::vector<std::string> rows_;
 };
@@ -284,7 +289,7 @@ void add_handlers(const std::vector<KitHandler>& handlers, Excerpts reference,
     if (theirs.empty() && yours.empty() && handlers.size() > 1) continue;
     if (std::exchange(section, handler.section) != handler.section) {
       page.prose("");
-      page.prose(section, Style::strong);
+      page.prose(section, screen::Style::strong);
     }
     page.rule(handler.name);
     if (own) page.both(or_none(yours), or_none(theirs));
@@ -305,15 +310,16 @@ std::vector<KitHandler> chosen_handlers(const std::vector<KitHandler>& all,
   refuse_choice("--handler", word, names);
 }
 
-void check_earned(const Problem& problem) {
-  const std::optional<study::Score> best = known_progress()[std::string(problem.name)].grade;
+void check_earned(const problem::Problem& problem) {
+  const std::optional<study::Score> best = study::known_progress()[std::string(problem.name)].grade;
   if (best && best->points == best->of) return;
   throw UsageError(
       fmt::format("the solution is for after 100 points, and {}; --anyway shows it now",
                   best ? fmt::format("your best is {}", best->points) : "you have no grade yet"));
 }
 
-std::optional<OwnProgram> own_program_of(const Problem& problem, const SolutionOptions& options) {
+std::optional<OwnProgram> own_program_of(const problem::Problem& problem,
+                                         const SolutionOptions& options) {
   if (!options.directory.empty()) return own_program(problem, options.directory);
   std::error_code ignored;
   if (!files::exists("dsys.json", ignored) || read_kit(".").problem != problem.name) {
@@ -324,7 +330,8 @@ std::optional<OwnProgram> own_program_of(const Problem& problem, const SolutionO
 
 }  // namespace
 
-int show_solution(const Problem& problem, const SolutionOptions& options, Terminal& terminal) {
+void show_solution(const problem::Problem& problem, const SolutionOptions& options,
+                   screen::Terminal& terminal) {
   const std::set<std::string> languages = kit_languages();
   if (!options.language.empty() && !languages.contains(options.language)) {
     refuse_choice("--lang", options.language, {languages.begin(), languages.end()});
@@ -342,12 +349,12 @@ int show_solution(const Problem& problem, const SolutionOptions& options, Termin
   const std::string instead = fmt::format("There is none in {}: this is the one in {}.",
                                           wanted.empty() ? "your language" : wanted, language);
   if (options.whole) {
-    if (!is_there) complain(instead);
+    if (!is_there) screen::complain(instead);
     terminal.part(file->text);
-    return exit_fine;
+    return;
   }
   SolutionPage page(terminal);
-  page.prose(fmt::format("{}: a solution in {}", problem.title, language), Style::strong);
+  page.prose(fmt::format("{}: a solution in {}", problem.title, language), screen::Style::strong);
   if (!is_there) page.prose(instead);
   page.prose(
       "Below each handler stands what it is the first to call. --whole prints the file, with its "
@@ -359,7 +366,6 @@ int show_solution(const Problem& problem, const SolutionOptions& options, Termin
   add_handlers(chosen, Excerpts(by_kit_names(functions_in(file->text, language)), handlers), yours,
                page);
   page.show();
-  return exit_fine;
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

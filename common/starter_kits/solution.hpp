@@ -1,11 +1,12 @@
 // `solution`: a program with 100 points beside the learner's own, handler by handler.
 #pragma once
 
-#include "apps/dsys/names.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <string>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 
 struct SolutionOptions {
   std::string directory;  // empty: here, if a kit is here
@@ -14,6 +15,7 @@ struct SolutionOptions {
   bool whole = false;     // the reference's file as it is
   bool anyway = false;    // also before 100 points
 };
-int show_solution(const Problem& problem, const SolutionOptions& options, Terminal& terminal);
+void show_solution(const problem::Problem& problem, const SolutionOptions& options,
+                   screen::Terminal& terminal);
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

@@ -6,11 +6,14 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstddef>
 #include <optional>
 #include <sstream>
-#include <utility>
+#include <string>
+#include <string_view>
+#include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 constexpr std::size_t nowhere = std::string_view::npos;
@@ -201,4 +204,4 @@ std::vector<SourceFunction> functions_in(std::string_view text, std::string_view
   return FunctionFinder(text, language).all();
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 
 struct SourceFunction {
   std::string key;                 // see function_key
@@ -23,4 +23,4 @@ std::vector<SourceFunction> functions_in(std::string_view text, std::string_view
 // Printable, and with blanks for tabs.
 std::vector<std::string> source_lines(std::string_view text);
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

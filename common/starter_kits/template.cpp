@@ -8,9 +8,11 @@
 #include <algorithm>
 #include <cstddef>
 #include <sstream>
+#include <string>
+#include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 constexpr std::size_t columns = 100;
@@ -46,7 +48,7 @@ std::string without_lone_marks(std::string_view text) {
 
 class Filler {
  public:
-  explicit Filler(const Json& values) : scopes_{&values} {}
+  explicit Filler(const cli::Json& values) : scopes_{&values} {}
 
   void fill(std::string_view text, std::string& out) {
     for (;;) {
@@ -72,9 +74,9 @@ class Filler {
   }
 
  private:
-  const Json& value_of(const std::string& name) const {
+  const cli::Json& value_of(const std::string& name) const {
     const auto scope = std::find_if(scopes_.rbegin(), scopes_.rend(),
-                                    [&](const Json* one) { return one->contains(name); });
+                                    [&](const cli::Json* one) { return one->contains(name); });
     DSYS_ASSERT(scope != scopes_.rend());
     return (**scope)[name];
   }
@@ -83,19 +85,20 @@ class Filler {
     if (mark == "|") return {column_mark};
     if (mark == "~") return {prose_mark};
     if (mark == ",") return {',', fold_mark};
-    const Json& value = value_of(mark);
+    const cli::Json& value = value_of(mark);
     return value.is_string() ? value.get<std::string>() : value.dump();
   }
 
   void fill_section(const std::string& mark, std::string_view body, std::string& out) {
-    const Json& value = value_of(mark.substr(1));
-    const bool is_absent = value.is_array() ? value.empty() : value == false || value == Json("");
+    const cli::Json& value = value_of(mark.substr(1));
+    const bool is_absent =
+        value.is_array() ? value.empty() : value == false || value == cli::Json("");
     if (mark.front() == '^') {
       if (is_absent) fill(body, out);
     } else if (!value.is_array()) {
       if (!is_absent) fill(body, out);
     } else {
-      for (const Json& element : value) {
+      for (const cli::Json& element : value) {
         scopes_.push_back(&element);
         fill(body, out);
         scopes_.pop_back();
@@ -103,7 +106,7 @@ class Filler {
     }
   }
 
-  std::vector<const Json*> scopes_;  // the innermost last
+  std::vector<const cli::Json*> scopes_;  // the innermost last
 };
 
 // --- Columns ---
@@ -206,7 +209,7 @@ std::string folded_prose(const std::string& line) {
 
 }  // namespace
 
-std::string fill_template(std::string_view text, const Json& values) {
+std::string fill_template(std::string_view text, const cli::Json& values) {
   std::string filled;
   Filler(values).fill(without_lone_marks(text), filled);
   std::string result;
@@ -216,7 +219,7 @@ std::string fill_template(std::string_view text, const Json& values) {
   return result;
 }
 
-Json with_places(Json list) {
+cli::Json with_places(cli::Json list) {
   for (std::size_t i = 0; i < list.size(); ++i) {
     list[i]["first"] = i == 0;
     list[i]["comma"] = i + 1 < list.size();
@@ -224,4 +227,4 @@ Json with_places(Json list) {
   return list;
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

@@ -1,12 +1,12 @@
 #include "common/study/progress_tracking.hpp"
 
-#include "common/narration/run_report.hpp"
-#include "apps/dsys/verbs.hpp"
 #include "common/core/text.hpp"
+#include "common/problem/problem.hpp"
 #include "common/study/interview/course.hpp"
 #include "common/study/interview/guide.hpp"
 #include "common/study/quiz.hpp"
 #include "common/terminal/markdown_sections.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -14,29 +14,27 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <cstdio>
+#include <functional>
 #include <optional>
 #include <ratio>
 #include <set>
-#include <span>
+#include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::study {
 namespace {
 
 // An interview notes each of its parts.
 void complain_once(const std::string& line) {
   static std::set<std::string> told;
-  if (told.insert(line).second) complain(line);
+  if (told.insert(line).second) screen::complain(line);
 }
 
-study::ProblemProgress progress_of(const study::Progress& all, std::string_view problem) {
-  const auto found = all.find(problem);
-  return found == all.end() ? study::ProblemProgress{} : found->second;
-}
-
-std::vector<std::string> unread_heads(const Problem& problem,
+std::vector<std::string> unread_heads(const problem::Problem& problem,
                                       const study::ProblemProgress& progress) {
   std::vector<std::string> unread;
   for (std::string& head : heads_of(problem)) {
@@ -45,58 +43,10 @@ std::vector<std::string> unread_heads(const Problem& problem,
   return unread;
 }
 
-std::size_t questions_of(const Problem& problem) {
+std::size_t questions_of(const problem::Problem& problem) {
   const std::string_view text = text_of(problem.files, "harness/quiz.json");
   if (text.empty()) return 0;
   return study::read_quiz({.name = "quiz.json", .text = text, .reading = problem.reading}).size();
-}
-
-// How many of the questions were right the last time; without answers, the score that an earlier
-// dsys has kept, if any.
-std::optional<study::Score> quiz_score(const Problem& problem,
-                                       const study::ProblemProgress& progress) {
-  if (progress.questions.empty()) return progress.quiz;
-  const auto known = std::count_if(progress.questions.begin(), progress.questions.end(),
-                                   [](const auto& question) { return question.second.streak > 0; });
-  return study::Score{.points = static_cast<unsigned>(known),
-                      .of = static_cast<unsigned>(questions_of(problem))};
-}
-
-// The first step that is not done yet.
-std::string next_step(const Problem& problem, const study::ProblemProgress& progress) {
-  const auto unread = unread_heads(problem, progress);
-  if (!unread.empty() && progress.sections_read.empty()) {
-    return fmt::format("dsys {} read", problem.name);
-  }
-  if (!unread.empty()) return fmt::format("dsys {} read --section \"{}\"", problem.name, unread[0]);
-  if (progress.flaws_seen.empty()) return fmt::format("dsys {} break", problem.name);
-  const auto quiz = quiz_score(problem, progress);
-  if (!quiz) return fmt::format("dsys {} quiz", problem.name);
-  if (!interview::has_kit(progress)) {
-    if (progress.interview.empty() && interview::has_guide(problem)) {
-      return fmt::format("dsys {} interview", problem.name);
-    }
-    return fmt::format("dsys {} start my-{}", problem.name, problem.name);
-  }
-  if (progress.stage < problem.rubric.stages.size()) {
-    return fmt::format("dsys {} grade --stage {}", problem.name, progress.stage + 1);
-  }
-  if (quiz->points < quiz->of) return fmt::format("dsys {} quiz", problem.name);
-  const bool is_unasked = progress.interview.empty() && interview::has_guide(problem);
-  return is_unasked ? fmt::format("dsys {} interview", problem.name) : "";
-}
-
-std::string score_json(const std::optional<study::Score>& score) {
-  if (!score) return "null";
-  return fmt::format(R"({{"points":{},"of":{}}})", score->points, score->of);
-}
-
-std::string interview_progress_json(const study::PartResults& results) {
-  const auto score = interview::interview_score(results);
-  if (!score) return "null";
-  const std::string_view weakest = interview::weakest_part(results);
-  return fmt::format(R"({{"points":{},"of":{},"parts":{},"weakest":{}}})", score->points, score->of,
-                     results.size(), weakest.empty() ? "null" : json_quoted(weakest));
 }
 
 // "interview 18 of 67", and what a whole one at the usual level would not have.
@@ -108,24 +58,6 @@ std::string interview_text(const study::PartResults& results, const study::Score
     text += " in " + counted(results.size(), "part");
   const bool is_usual = levels == std::set{std::string(name_of(interview::Level::senior))};
   return is_usual ? text : printable(fmt::format("{} as {}", text, fmt::join(levels, " and ")));
-}
-
-std::string row_json(const PlannedProblem& planned, const study::ProblemProgress& progress) {
-  std::vector<std::string> read;
-  for (const std::string& head : progress.sections_read) read.push_back(json_quoted(head));
-  const Problem* const problem = planned.problem == nullptr ? nullptr : &planned.problem();
-  return fmt::format(
-      R"({{"name":{},"title":{},"available":true,"scenarios_seen":{},"flaws_seen":{},"sections":{},)"
-      R"("sections_read":{},"quiz":{},)"
-      R"("grade":{},"stage":{},"stages":{},"interview":{},"next":{}}})",
-      json_quoted(planned.name), json_quoted(planned.title), progress.scenarios_seen.size(),
-      progress.flaws_seen.size(), problem == nullptr ? 0 : heads_of(*problem).size(),
-      json_array(read),
-      score_json(problem == nullptr ? std::nullopt : quiz_score(*problem, progress)),
-      score_json(progress.grade), progress.stage,
-      problem == nullptr ? 0 : problem->rubric.stages.size(),
-      interview_progress_json(progress.interview),
-      json_quoted(problem == nullptr ? "" : next_step(*problem, progress)));
 }
 
 }  // namespace
@@ -145,10 +77,10 @@ std::int64_t today() {
 
 study::Progress known_progress() {
   const auto path = study::progress_path();
-  return path ? study::read_progress(*path, complain) : study::Progress{};
+  return path ? study::read_progress(*path, screen::complain) : study::Progress{};
 }
 
-std::vector<std::string> heads_of(const Problem& problem) {
+std::vector<std::string> heads_of(const problem::Problem& problem) {
   std::vector<std::string> heads;
   for (const study::Section& section : study::sections_of(problem.reading)) {
     heads.emplace_back(section.head);
@@ -156,7 +88,7 @@ std::vector<std::string> heads_of(const Problem& problem) {
   return heads;
 }
 
-std::string progress_text(const Problem& problem, const study::ProblemProgress& progress) {
+std::string progress_text(const problem::Problem& problem, const study::ProblemProgress& progress) {
   std::vector<std::string> parts;
   if (!progress.scenarios_seen.empty()) {
     parts.push_back(counted(progress.scenarios_seen.size(), "demo"));
@@ -184,33 +116,36 @@ std::string progress_text(const Problem& problem, const study::ProblemProgress& 
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-int show_progress(std::span<const PlannedProblem> problems, bool json, Terminal& terminal) {
-  const study::Progress all = known_progress();
-  if (json) {
-    std::vector<std::string> rows;
-    for (const PlannedProblem& one : problems) {
-      rows.push_back(row_json(one, progress_of(all, one.name)));
-    }
-    terminal.line(fmt::format(R"({{"problems":{}}})", json_array(rows)));
-    return exit_fine;
-  }
-  terminal.line(terminal.styled(Style::strong, "Your progress"));
-  if (!study::progress_path()) {
-    terminal.paragraph("It is not kept: neither XDG_STATE_HOME nor HOME is set.");
-  }
-  for (const PlannedProblem& one : problems) {
-    const std::string label = fmt::format("  {:<13} ", one.name);
-    if (one.problem == nullptr) {
-      terminal.labelled(terminal.styled(Style::faint, label), "not in this program");
-      continue;
-    }
-    const study::ProblemProgress progress = progress_of(all, one.name);
-    const std::string done = progress_text(one.problem(), progress);
-    terminal.labelled(label, done.empty() ? "not begun" : done);
-    const std::string next = next_step(one.problem(), progress);
-    terminal.labelled("                ", next.empty() ? "all done" : "next: " + next);
-  }
-  return exit_fine;
+std::optional<study::Score> quiz_score(const problem::Problem& problem,
+                                       const study::ProblemProgress& progress) {
+  if (progress.questions.empty()) return progress.quiz;
+  const auto known = std::count_if(progress.questions.begin(), progress.questions.end(),
+                                   [](const auto& question) { return question.second.streak > 0; });
+  return study::Score{.points = static_cast<unsigned>(known),
+                      .of = static_cast<unsigned>(questions_of(problem))};
 }
 
-}  // namespace dsys::cli
+std::string next_step(const problem::Problem& problem, const study::ProblemProgress& progress) {
+  const auto unread = unread_heads(problem, progress);
+  if (!unread.empty() && progress.sections_read.empty()) {
+    return fmt::format("dsys {} read", problem.name);
+  }
+  if (!unread.empty()) return fmt::format("dsys {} read --section \"{}\"", problem.name, unread[0]);
+  if (progress.flaws_seen.empty()) return fmt::format("dsys {} break", problem.name);
+  const auto quiz = quiz_score(problem, progress);
+  if (!quiz) return fmt::format("dsys {} quiz", problem.name);
+  if (!interview::has_kit(progress)) {
+    if (progress.interview.empty() && interview::has_guide(problem)) {
+      return fmt::format("dsys {} interview", problem.name);
+    }
+    return fmt::format("dsys {} start my-{}", problem.name, problem.name);
+  }
+  if (progress.stage < problem.rubric.stages.size()) {
+    return fmt::format("dsys {} grade --stage {}", problem.name, progress.stage + 1);
+  }
+  if (quiz->points < quiz->of) return fmt::format("dsys {} quiz", problem.name);
+  const bool is_unasked = progress.interview.empty() && interview::has_guide(problem);
+  return is_unasked ? fmt::format("dsys {} interview", problem.name) : "";
+}
+
+}  // namespace dsys::study

@@ -1,23 +1,30 @@
 #include "common/visualizer/diagrams.hpp"
 
-#include "common/grading/grade.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/text.hpp"
-#include "common/visualizer/record_run.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/os/shell_quoting.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/output_file.hpp"
+#include "common/terminal/terminal.hpp"
 #include "common/visualizer/export.hpp"
+#include "common/visualizer/record_run.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
-namespace dsys::cli {
+namespace dsys::page {
 namespace {
 
 // One end of what is drawn: a time, or a step as the page counts them. Neither: it is open.
@@ -68,17 +75,12 @@ page::Cut cut_of(const Pictures& pictures, const page::Film& film) {
 
 }  // namespace
 
-void check_file_name(std::string_view option, const std::string& name, std::string_view example) {
-  if (!name.starts_with('-')) return;
-  throw UsageError(fmt::format("{} {}: must be followed by the name of a file, such as {}", option,
-                               in_quotes(name), example));
-}
-
-void Pictures::settle(bool json, TraceForm form) {
-  check_file_name("--html", html, "run.html");
-  check_file_name("--svg", svg, "run.svg");
-  is_beside_json = json || form == TraceForm::json;
-  if (form == TraceForm::messages || form == TraceForm::all) detail = detail_of(form);
+void Pictures::settle(bool json, story::TraceForm form) {
+  screen::check_file_name("--html", html, "run.html");
+  screen::check_file_name("--svg", svg, "run.svg");
+  is_beside_json = json || form == story::TraceForm::json;
+  if (form == story::TraceForm::messages || form == story::TraceForm::all)
+    detail = story::detail_of(form);
   if (mermaid && shiviz) throw UsageError("--mermaid and --shiviz: each is printed; give one");
   if (are_printed() && is_beside_json) {
     throw UsageError(fmt::format("--{}: is printed, as JSON and metrics are; give one", option()));
@@ -89,14 +91,14 @@ void Pictures::settle(bool json, TraceForm form) {
   }
   (void)edge_of("--from", from);
   (void)edge_of("--to", to);
-  check_files_differ({{"--html", html}, {"--svg", svg}});
+  screen::check_files_differ({{"--html", html}, {"--svg", svg}});
   for (const std::string_view ending : {".png", ".jpg", ".jpeg", ".gif", ".pdf"}) {
     if (!svg.ends_with(ending)) continue;
     throw UsageError(fmt::format("--svg {}: the picture is an SVG; give a name such as run.svg",
                                  in_quotes(svg)));
   }
-  if (!html.empty()) (void)Terminal("--html", html);
-  if (!svg.empty()) (void)Terminal("--svg", svg);
+  if (!html.empty()) (void)screen::Terminal("--html", html);
+  if (!svg.empty()) (void)screen::Terminal("--svg", svg);
 }
 
 std::string_view Pictures::option() const {
@@ -104,9 +106,9 @@ std::string_view Pictures::option() const {
   return html.empty() ? "svg" : "html";
 }
 
-void Pictures::draw(const page::Album& album, Terminal& terminal) const {
+void Pictures::draw(const page::Album& album, screen::Terminal& terminal) const {
   if (!are_wanted()) return;
-  if (!html.empty()) write_report("--html", html, page::html_of(album));
+  if (!html.empty()) screen::write_report("--html", html, page::html_of(album));
   // A file of an earlier day is not left to pass for today's.
   const page::Film nothing{
       .frames = {
@@ -119,7 +121,7 @@ void Pictures::draw(const page::Album& album, Terminal& terminal) const {
     still.film = &first.films.front();
     still.cut = cut_of(*this, *still.film);
   }
-  if (!svg.empty()) write_report("--svg", svg, page::svg_of(still));
+  if (!svg.empty()) screen::write_report("--svg", svg, page::svg_of(still));
   if (mermaid) terminal.part(page::mermaid_of(still) + '\n');
   if (shiviz) terminal.part(page::shiviz_of(still) + '\n');
   if (are_printed() || is_beside_json) return;
@@ -134,7 +136,8 @@ void Pictures::draw(const page::Album& album, Terminal& terminal) const {
   }
 }
 
-int Pictures::draw(const Problem& problem, page::Sight sight, Terminal& terminal) const {
+int Pictures::draw(const problem::Problem& problem, page::Sight sight,
+                   screen::Terminal& terminal) const {
   page::Album album{.title = fmt::format("dsys {}: {}", problem.name, sight.title)};
   album.sights.push_back(std::move(sight));
   draw(album, terminal);
@@ -143,41 +146,43 @@ int Pictures::draw(const Problem& problem, page::Sight sight, Terminal& terminal
   return film.is_broken ? exit_violation : exit_fine;
 }
 
-Report::Report(const Pictures& pictures, Terminal& terminal) : terminal_(terminal) {
+Report::Report(const Pictures& pictures, screen::Terminal& terminal) : terminal_(terminal) {
   if (pictures.are_printed()) nowhere_.emplace(fmt::format("--{}", pictures.option()), "/dev/null");
 }
 
-std::string tab_name(const Cast& cast) {
-  if (cast.program) return "your program";
-  return cast.flaw != nullptr ? "the flaw" : cast.text();
+std::string tab_name(const problem::ImplementationChoice& choice) {
+  if (choice.program) return "your program";
+  return choice.flaw != nullptr ? "the flaw" : choice.text();
 }
 
-page::Sight sight_of_run(const Problem& problem, const Cast& cast, const DemoOptions& options,
+page::Sight sight_of_run(const problem::Problem& problem,
+                         const problem::ImplementationChoice& choice, const story::RunSpec& options,
                          const std::vector<std::string_view>& properties) {
-  const Scenario& scenario = scenario_named(problem, options.scenario);
-  check_nodes(scenario, options.run.nodes);
-  RunRequest request{
+  const sim::Scenario& scenario = scenario_named(problem, options.scenario);
+  problem::check_nodes(scenario, options.run.nodes);
+  problem::RunRequest request{
       .scenario = options.scenario, .properties = properties, .options = options.run};
-  cast.play_in(request);
+  choice.play_in(request);
   return {.title = fmt::format("{}: {}", problem.title, scenario.title),
           .about = fmt::format("Scenario {}, seed {}, {}.{}{}", scenario.name, options.run.seed,
-                               cast.text(),
+                               choice.text(),
                                scenario.look_for.empty() ? "" : " Watch: ", scenario.look_for),
-          .command = "dsys " + command_words(problem, options),
-          .films = page::films_of_run(problem, request, tab_name(cast))};
+          .command = "dsys " + story::command_words(problem, options),
+          .films = page::films_of_run(problem, request, tab_name(choice))};
 }
 
-page::Sight sight_of_way(const Problem& problem, const Cast& cast, ExploreRequest request,
-                         const std::vector<std::string>& steps) {
-  const Exploration& exploration = *find_exploration(problem, request.exploration);
-  cast.play_in(request);
+page::Sight sight_of_way(const problem::Problem& problem,
+                         const problem::ImplementationChoice& choice,
+                         problem::ExploreRequest request, const std::vector<std::string>& steps) {
+  const search::Exploration& exploration = *find_exploration(problem, request.exploration);
+  choice.play_in(request);
   return {.title = fmt::format("{}: search {}", problem.title, exploration.name),
           .about = fmt::format("With {}: {}. The numbers on the left count the moves of the "
                                "search; rows without one are its opening.",
-                               cast.text(), exploration.title),
+                               choice.text(), exploration.title),
           .command = fmt::format("dsys {} check --explore {} --impl {}", problem.name,
-                                 exploration.name, shell_word(cast.word())),
-          .films = page::films_of_way(problem, request, steps, tab_name(cast))};
+                                 exploration.name, cli::shell_word(choice.word())),
+          .films = page::films_of_way(problem, request, steps, tab_name(choice))};
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::page

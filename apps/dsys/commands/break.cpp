@@ -1,20 +1,29 @@
-#include "common/narration/counterexample_printer.hpp"
-#include "common/narration/flaw_story_printer.hpp"
-#include "common/visualizer/diagrams.hpp"
-#include "common/study/progress_tracking.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/model_checker/saved_counterexample.hpp"
-#include "common/narration/story_printer.hpp"
-#include "apps/dsys/verbs.hpp"
-#include "common/narration/verdict_printer.hpp"
+#include "apps/dsys/commands/break.hpp"
+
+#include "apps/dsys/commands/commands.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
+#include "common/core/text.hpp"
+#include "common/model_checker/saved_counterexample.hpp"
+#include "common/narration/counterexample_printer.hpp"
+#include "common/narration/flaw_story_printer.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/narration/story_printer.hpp"
+#include "common/narration/verdict_printer.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/study/progress_tracking.hpp"
+#include "common/terminal/terminal.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/record_run.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -33,16 +42,16 @@ constexpr std::size_t flawed_story_lines_max = 90;
 // Of the reference's run, this many lines are shown after the two part ways.
 constexpr std::size_t reference_story_lines_max = 15;
 
-std::string exposures_text(const Flaw& flaw) {
+std::string exposures_text(const check::Flaw& flaw) {
   std::vector<std::string_view> ids;
   for (const check::Exposure& one : flaw.exposures) ids.push_back(one.property);
   return fmt::format("{}", fmt::join(ids, ", "));
 }
 
-int list_flaws(const Problem& problem, bool json, Terminal& terminal) {
+int list_flaws(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
   if (json) {
     std::vector<std::string> rows;
-    for (const Flaw& flaw : problem.flaws) {
+    for (const check::Flaw& flaw : problem.flaws) {
       std::vector<std::string> exposures;
       for (const check::Exposure& one : flaw.exposures) {
         exposures.push_back(fmt::format(R"({{"property":{},"scenario":{},"seed":{}}})",
@@ -50,19 +59,21 @@ int list_flaws(const Problem& problem, bool json, Terminal& terminal) {
                                         one.seed));
       }
       rows.push_back(fmt::format(R"({{"id":{},"story":{},"breaks":{}}})", json_quoted(flaw.id),
-                                 json_quoted(flaw.story), json_array(exposures)));
+                                 json_quoted(flaw.story), story::json_array(exposures)));
     }
-    terminal.line(
-        fmt::format(R"({{"problem":{},"flaws":{}}})", json_quoted(problem.name), json_array(rows)));
+    terminal.line(fmt::format(R"({{"problem":{},"flaws":{}}})", json_quoted(problem.name),
+                              story::json_array(rows)));
     return exit_fine;
   }
-  terminal.line(terminal.styled(Style::strong, fmt::format("{}: {} flaws. Each is the reference "
-                                                           "with one thing replaced.",
-                                                           problem.title, problem.flaws.size())));
+  terminal.line(
+      terminal.styled(screen::Style::strong, fmt::format("{}: {} flaws. Each is the reference "
+                                                         "with one thing replaced.",
+                                                         problem.title, problem.flaws.size())));
   terminal.line();
-  for (const Flaw& flaw : problem.flaws) {
-    terminal.line(fmt::format("  {}  {}", terminal.styled(Style::strong, flaw.id),
-                              terminal.styled(Style::faint, "breaks " + exposures_text(flaw))));
+  for (const check::Flaw& flaw : problem.flaws) {
+    terminal.line(
+        fmt::format("  {}  {}", terminal.styled(screen::Style::strong, flaw.id),
+                    terminal.styled(screen::Style::faint, "breaks " + exposures_text(flaw))));
     terminal.paragraph(flaw.story, 6);
   }
   terminal.line();
@@ -70,7 +81,7 @@ int list_flaws(const Problem& problem, bool json, Terminal& terminal) {
   return exit_fine;
 }
 
-const check::Exposure& exposure_of(const Flaw& flaw, const std::string& property) {
+const check::Exposure& exposure_of(const check::Flaw& flaw, const std::string& property) {
   if (property.empty()) return flaw.exposures.front();
   const auto found =
       std::find_if(flaw.exposures.begin(), flaw.exposures.end(),
@@ -82,8 +93,8 @@ const check::Exposure& exposure_of(const Flaw& flaw, const std::string& property
   return *found;
 }
 
-Recording run_exposure(const Problem& problem, const check::Exposure& exposure,
-                       std::optional<std::string> flaw) {
+problem::Recording run_exposure(const problem::Problem& problem, const check::Exposure& exposure,
+                                std::optional<std::string> flaw) {
   return problem.run({.scenario = std::string(exposure.scenario),
                       .variant = std::move(flaw),
                       .properties = {exposure.property},
@@ -92,7 +103,8 @@ Recording run_exposure(const Problem& problem, const check::Exposure& exposure,
 }
 
 // What happened up to the violation, as a story, and message by message where it matters.
-void print_path(const Recording& recording, const check::Verdict& verdict, Terminal& terminal) {
+void print_path(const problem::Recording& recording, const check::Verdict& verdict,
+                screen::Terminal& terminal) {
   std::vector<trace::Entry> path = recording.entries;
   if (verdict.event != 0) {
     path.resize(std::min<std::size_t>(path.size(), verdict.event));
@@ -103,17 +115,17 @@ void print_path(const Recording& recording, const check::Verdict& verdict, Termi
   }
   const bool at_event = verdict.event != 0 && !close_up.empty();
   const std::size_t story_end = at_event ? close_up.back() : path.size();
-  print_story(std::span(path).first(story_end), flawed_story_lines_max, terminal);
+  story::print_story(std::span(path).first(story_end), flawed_story_lines_max, terminal);
   if (!at_event) return;
   terminal.line();
-  terminal.line(terminal.styled(Style::faint, "The last steps, message by message:"));
-  print_close_up(std::span(path).subspan(story_end), terminal);
+  terminal.line(terminal.styled(screen::Style::faint, "The last steps, message by message:"));
+  story::print_close_up(std::span(path).subspan(story_end), terminal);
   const bool is_shown = trace::belongs_to(trace::Detail::messages, path.back().kind);
   if (!is_shown) {
-    terminal.labelled(with_node_colours(trace::columns_of(path.back()), terminal),
+    terminal.labelled(story::with_node_colours(trace::columns_of(path.back()), terminal),
                       trace::content_of(path.back()));
   }
-  print_who_waits(path, std::span(path).subspan(story_end), verdict, "", terminal);
+  story::print_who_waits(path, std::span(path).subspan(story_end), verdict, "", terminal);
 }
 
 // Where two runs part: the first event that differs.
@@ -123,11 +135,12 @@ std::size_t parting(const std::vector<trace::Entry>& left, const std::vector<tra
   return static_cast<std::size_t>(first - left.begin());
 }
 
-void print_reference(const Problem& problem, const Recording& flawed, const Recording& reference,
-                     VerdictForm form, Terminal& terminal) {
+void print_reference(const problem::Problem& problem, const problem::Recording& flawed,
+                     const problem::Recording& reference, story::VerdictForm form,
+                     screen::Terminal& terminal) {
   const std::size_t start = parting(reference.entries, flawed.entries);
   terminal.line();
-  terminal.line(terminal.styled(Style::strong, "The reference under the same schedule"));
+  terminal.line(terminal.styled(screen::Style::strong, "The reference under the same schedule"));
   const auto rest = std::span(reference.entries).subspan(start);
   if (!rest.empty()) {
     const bool tells = std::any_of(rest.begin(), rest.end(), [](const trace::Entry& entry) {
@@ -136,32 +149,34 @@ void print_reference(const Problem& problem, const Recording& flawed, const Reco
     terminal.line(fmt::format("The two runs are the same until {}ms{}", rest[0].time / 1ms,
                               tells ? "; then the reference goes on:" : "."));
   }
-  print_story(rest, reference_story_lines_max, terminal);
+  story::print_story(rest, reference_story_lines_max, terminal);
   terminal.line();
-  tell_verdicts(problem, reference.result, form, terminal);
+  story::tell_verdicts(problem, reference.result, form, terminal);
 }
 
 using Told = std::optional<story::FlawStory>;
 
 std::string told_member(const Told& told) {
-  return R"("told":)" + (told ? flaw_story_json(*told) : "null");
+  return R"("told":)" + (told ? story::flaw_story_json(*told) : "null");
 }
 
-void print_json(const Flaw& flaw, const check::Exposure& exposure, const Recording& flawed,
-                const Recording& reference, const Told& told, Terminal& terminal) {
+void print_json(const check::Flaw& flaw, const check::Exposure& exposure,
+                const problem::Recording& flawed, const problem::Recording& reference,
+                const Told& told, screen::Terminal& terminal) {
   terminal.line(fmt::format(
       R"({{"flaw":{},"story":{},"scenario":{},"seed":{},"verdict":{},"reference":{},{},)"
       R"("trace":{}}})",
       json_quoted(flaw.id), json_quoted(flaw.story), json_quoted(exposure.scenario), exposure.seed,
-      verdict_json(flawed.result.verdicts[0]), verdict_json(reference.result.verdicts[0]),
-      told_member(told), trace_json(flawed.entries)));
+      story::verdict_json(flawed.result.verdicts[0]),
+      story::verdict_json(reference.result.verdicts[0]), told_member(told),
+      story::trace_json(flawed.entries)));
 }
 
-void print_flaw_head(const Problem& problem, const Flaw& flaw, const check::Exposure& exposure,
-                     Terminal& terminal) {
+void print_flaw_head(const problem::Problem& problem, const check::Flaw& flaw,
+                     const check::Exposure& exposure, screen::Terminal& terminal) {
   const check::PropertyText& property = *find_property(problem, exposure.property);
-  const Scenario& scenario = *find_scenario(problem, exposure.scenario);
-  terminal.line(terminal.styled(Style::strong, flaw.id));
+  const sim::Scenario& scenario = *find_scenario(problem, exposure.scenario);
+  terminal.line(terminal.styled(screen::Style::strong, flaw.id));
   terminal.paragraph(flaw.story);
   terminal.paragraph(fmt::format("It breaks {} {}: {} ({})", property.id, property.name,
                                  property.sentence, property.source));
@@ -175,11 +190,12 @@ void print_flaw_head(const Problem& problem, const Flaw& flaw, const check::Expo
 
 // A flaw that is shown by its schedule may have a way to save all the same: the exploration in
 // which a short search finds the shortest; null if there is none.
-const Exploration* nearest_violation(const Problem& problem, const Flaw& flaw) {
+const search::Exploration* nearest_violation(const problem::Problem& problem,
+                                             const check::Flaw& flaw) {
   search::SearchLimits limits{.states = 2000};
-  const Exploration* nearest = nullptr;
-  for (const Exploration& one : problem.explorations) {
-    const Path path = explored(problem, one, {.flaw = &flaw}, limits).path;
+  const search::Exploration* nearest = nullptr;
+  for (const search::Exploration& one : problem.explorations) {
+    const problem::Path path = story::explored(problem, one, {.flaw = &flaw}, limits).path;
     if (!path.broken || path.steps.empty()) continue;
     nearest = &one;
     limits.depth = static_cast<std::uint32_t>(path.steps.size() - 1);
@@ -188,8 +204,8 @@ const Exploration* nearest_violation(const Problem& problem, const Flaw& flaw) {
 }
 
 // Whether the search is for what is asked: the property, if one is named, must be judged there.
-const Exploration* search_for(const Problem& problem, const Flaw& flaw,
-                              const BreakOptions& options) {
+const search::Exploration* search_for(const problem::Problem& problem, const check::Flaw& flaw,
+                                      const BreakOptions& options) {
   const bool wants_schedule = options.scheduled || options.form.has_value();
   if (wants_schedule || !options.property.empty()) return nullptr;
   const bool wants_way = options.searched || !options.save.empty();
@@ -197,42 +213,43 @@ const Exploration* search_for(const Problem& problem, const Flaw& flaw,
   return find_exploration(problem, flaw.exploration);
 }
 
-int break_by_search(const Problem& problem, const Flaw& flaw, const Exploration& exploration,
-                    const BreakOptions& options, const Told& told, Terminal& terminal) {
-  const Explored found =
+int break_by_search(const problem::Problem& problem, const check::Flaw& flaw,
+                    const search::Exploration& exploration, const BreakOptions& options,
+                    const Told& told, screen::Terminal& terminal) {
+  const problem::Explored found =
       told && told->search == &exploration
           ? told->explored
-          : explored(problem, exploration, {.flaw = &flaw}, {.jobs = options.jobs});
+          : story::explored(problem, exploration, {.flaw = &flaw}, {.jobs = options.jobs});
   DSYS_ASSERT(found.path.broken.has_value());
   const check::Verdict& verdict = *found.path.broken;
   const std::string implementation = fmt::format("flaw:{}", flaw.id);
   if (!options.save.empty()) {
-    save_way(options.save, {.problem = std::string(problem.name),
-                            .exploration = std::string(exploration.name),
-                            .opening = exploration.opening_text(),
-                            .implementation = implementation,
-                            .steps = found.path.steps});
+    search::save_way(options.save, {.problem = std::string(problem.name),
+                                    .exploration = std::string(exploration.name),
+                                    .opening = exploration.opening_text(),
+                                    .implementation = implementation,
+                                    .steps = found.path.steps});
   }
   if (options.json) {
-    terminal.line(fmt::format(R"({{"flaw":{},"story":{},{},"verdict":{},{},"trace":{}}})",
-                              json_quoted(flaw.id), json_quoted(flaw.story),
-                              exploration_members(exploration, found), verdict_json(verdict),
-                              told_member(told), trace_json(found.path.entries)));
+    terminal.line(fmt::format(
+        R"({{"flaw":{},"story":{},{},"verdict":{},{},"trace":{}}})", json_quoted(flaw.id),
+        json_quoted(flaw.story), story::exploration_members(exploration, found),
+        story::verdict_json(verdict), told_member(told), story::trace_json(found.path.entries)));
     return exit_violation;
   }
-  terminal.line(terminal.styled(Style::strong, flaw.id));
+  terminal.line(terminal.styled(screen::Style::strong, flaw.id));
   terminal.paragraph(flaw.story);
   terminal.paragraph(fmt::format("It breaks {} {}: {} ({})", verdict.text.id, verdict.text.name,
                                  verdict.text.sentence, verdict.text.source));
-  print_exploration(exploration, terminal);
+  story::print_exploration(exploration, terminal);
   terminal.paragraph(fmt::format("The shortest way to break it has {} (found among {}).",
                                  counted(found.path.steps.size(), "step"),
                                  counted(found.outcome.counts.states, "state")));
   terminal.line();
-  print_way(found.path, terminal);
+  story::print_way(found.path, terminal);
   terminal.line();
-  print_broken(verdict, at_step(verdict), terminal);
-  print_reference_way(problem, exploration, found.path, terminal);
+  story::print_broken(verdict, story::at_step(verdict), terminal);
+  story::print_reference_way(problem, exploration, found.path, terminal);
   terminal.line();
   const check::Exposure& exposure = flaw.exposures.front();
   terminal.paragraph(
@@ -244,57 +261,59 @@ int break_by_search(const Problem& problem, const Flaw& flaw, const Exploration&
 
 // --- As stories.txt tells it ---
 
-int break_as_told(const Problem& problem, const Flaw& flaw, const BreakOptions& options,
-                  const Told& told, Terminal& terminal) {
+int break_as_told(const problem::Problem& problem, const check::Flaw& flaw,
+                  const BreakOptions& options, const Told& told, screen::Terminal& terminal) {
   const int status = told->verdict.is_broken() ? exit_violation : exit_fine;
-  const TraceForm form = options.form.value_or(TraceForm::story);
-  if (form == TraceForm::story) {
-    print_flaw_story(problem, flaw, *told, options.lanes, terminal);
+  const story::TraceForm form = options.form.value_or(story::TraceForm::story);
+  if (form == story::TraceForm::story) {
+    story::print_flaw_story(problem, flaw, *told, options.lanes, terminal);
     return status;
   }
-  if (told->search != nullptr && form == TraceForm::messages) {
+  if (told->search != nullptr && form == story::TraceForm::messages) {
     return break_by_search(problem, flaw, *told->search, options, told, terminal);
   }
-  terminal.line(terminal.styled(Style::strong, flaw.id));
-  if (told->search != nullptr) print_exploration(*told->search, terminal);
+  terminal.line(terminal.styled(screen::Style::strong, flaw.id));
+  if (told->search != nullptr) story::print_exploration(*told->search, terminal);
   if (told->scenario)
     terminal.paragraph(fmt::format("Seed {}: {}", told->seed, told->scenario->title));
   terminal.line();
   const std::size_t end = std::max(told->verdict.event, told->steps.back().note.number);
-  print_trace(std::span(told->entries).first(end), detail_of(form), terminal);
+  story::print_trace(std::span(told->entries).first(end), story::detail_of(form), terminal);
   terminal.line();
-  if (told->verdict.is_broken()) print_broken(told->verdict, terminal);
+  if (told->verdict.is_broken()) story::print_broken(told->verdict, terminal);
   return status;
 }
 
 }  // namespace
 
-page::Sight sight_of_break(const Problem& problem, const BreakOptions& options) {
-  const Flaw& flaw = flaw_named(problem, options.flaw);
+page::Sight sight_of_break(const problem::Problem& problem, const BreakOptions& options) {
+  const check::Flaw& flaw = problem::flaw_named(problem, options.flaw);
   const bool wants_other_run = options.scheduled || !options.property.empty();
   const Told told = wants_other_run ? std::nullopt : story::story_of(problem, flaw, options.jobs);
   if (told) return page::sight_of_flaw(problem, flaw, *told);
   const check::Exposure& exposure = exposure_of(flaw, options.property);
-  page::Sight sight = sight_of_run(problem, {.flaw = &flaw},
-                                   {.scenario = std::string(exposure.scenario),
-                                    .implementation = fmt::format("flaw:{}", flaw.id),
-                                    .run = {.seed = exposure.seed}},
-                                   {exposure.property});
+  page::Sight sight = page::sight_of_run(problem, {.flaw = &flaw},
+                                         {.scenario = std::string(exposure.scenario),
+                                          .implementation = fmt::format("flaw:{}", flaw.id),
+                                          .run = {.seed = exposure.seed}},
+                                         {exposure.property});
   sight.title = flaw.id;
   sight.about = fmt::format("{} {}", flaw.story, sight.about);
   return sight;
 }
 
-int break_flaw(const Problem& problem, const BreakOptions& options, Terminal& terminal) {
+int break_flaw(const problem::Problem& problem, const BreakOptions& options,
+               screen::Terminal& terminal) {
   if (options.flaw.empty()) return list_flaws(problem, options.json, terminal);
-  const Flaw& flaw = flaw_named(problem, options.flaw);
-  note_progress(problem.name,
-                [&](study::ProblemProgress& progress) { progress.flaws_seen.emplace(flaw.id); });
+  const check::Flaw& flaw = problem::flaw_named(problem, options.flaw);
+  study::note_progress(problem.name, [&](study::ProblemProgress& progress) {
+    progress.flaws_seen.emplace(flaw.id);
+  });
   const bool wants_other_run =
       options.scheduled || options.searched || !options.property.empty() || !options.save.empty();
   const Told told = wants_other_run ? std::nullopt : story::story_of(problem, flaw, options.jobs);
   if (told && !options.json) return break_as_told(problem, flaw, options, told, terminal);
-  if (const Exploration* const search = search_for(problem, flaw, options)) {
+  if (const search::Exploration* const search = search_for(problem, flaw, options)) {
     return break_by_search(problem, flaw, *search, options, told, terminal);
   }
   if (options.searched) {
@@ -306,29 +325,31 @@ int break_flaw(const Problem& problem, const BreakOptions& options, Terminal& te
         "its seed repeats");
   }
   const check::Exposure& exposure = exposure_of(flaw, options.property);
-  const Recording flawed = run_exposure(problem, exposure, std::string(flaw.id));
-  const Recording reference = run_exposure(problem, exposure, std::nullopt);
+  const problem::Recording flawed = run_exposure(problem, exposure, std::string(flaw.id));
+  const problem::Recording reference = run_exposure(problem, exposure, std::nullopt);
   const check::Verdict& verdict = flawed.result.verdicts[0];
   if (options.json) {
     print_json(flaw, exposure, flawed, reference, told, terminal);
     return verdict.is_broken() ? exit_violation : exit_fine;
   }
   print_flaw_head(problem, flaw, exposure, terminal);
-  if (options.form && *options.form != TraceForm::story) {
-    print_trace(flawed.entries,
-                *options.form == TraceForm::messages ? trace::Detail::messages : trace::Detail::all,
-                terminal);
+  if (options.form && *options.form != story::TraceForm::story) {
+    story::print_trace(
+        flawed.entries,
+        *options.form == story::TraceForm::messages ? trace::Detail::messages : trace::Detail::all,
+        terminal);
   } else {
     print_path(flawed, verdict, terminal);
   }
   terminal.line();
-  if (verdict.is_broken()) print_broken(verdict, terminal);
+  if (verdict.is_broken()) story::print_broken(verdict, terminal);
   print_reference(problem, flawed, reference, options.verdicts, terminal);
   terminal.line();
-  print_command("The whole run: ",
-                fmt::format("dsys {} demo --scenario {} --seed {} --impl flaw:{} --trace all",
-                            problem.name, exposure.scenario, exposure.seed, flaw.id),
-                terminal);
+  story::print_command(
+      "The whole run: ",
+      fmt::format("dsys {} demo --scenario {} --seed {} --impl flaw:{} --trace all", problem.name,
+                  exposure.scenario, exposure.seed, flaw.id),
+      terminal);
   return verdict.is_broken() ? exit_violation : exit_fine;
 }
 

@@ -1,23 +1,29 @@
-#include "common/narration/failure_summary.hpp"
+#include "apps/dsys/commands/commands.hpp"
 #include "apps/dsys/output/check_progress.hpp"
-#include "common/narration/fault_sweep_report.hpp"
-#include "common/narration/counterexample_printer.hpp"
-#include "common/visualizer/diagrams.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/model_checker/saved_counterexample.hpp"
 #include "apps/dsys/scenario_file.hpp"
-#include "common/os/shell_quoting.hpp"
-#include "apps/dsys/verbs.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
+#include "common/core/text.hpp"
+#include "common/model_checker/saved_counterexample.hpp"
+#include "common/narration/counterexample_printer.hpp"
+#include "common/narration/failure_summary.hpp"
+#include "common/narration/fault_sweep_report.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/narration/shrunk_run.hpp"
 #include "common/os/parallel_for.hpp"
+#include "common/os/shell_quoting.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
+#include "common/visualizer/diagrams.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
-#include <iterator>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -31,12 +37,12 @@ namespace {
 
 // What many seeds of one scenario came to.
 struct Sweep {
-  const Scenario* scenario = nullptr;
+  const sim::Scenario* scenario = nullptr;
   std::uint64_t events = 0;
   std::map<std::string_view, std::uint64_t> seen;  // sometimes-properties: in how many seeds
   std::map<std::string_view, std::uint64_t> not_judged{};  // the same, of runs that were too short
   std::uint64_t broken_seeds = 0;
-  std::optional<Breakdown> first{};  // of the first broken seed
+  std::optional<story::Breakdown> first{};  // of the first broken seed
 };
 
 void add_run(Sweep& sweep, const check::RunResult& result, const check::RunOptions& run) {
@@ -49,33 +55,34 @@ void add_run(Sweep& sweep, const check::RunResult& result, const check::RunOptio
   if (result.is_fine()) return;
   ++sweep.broken_seeds;
   if (sweep.first && run.seed > sweep.first->run.seed) return;
-  sweep.first = breakdown_of(*sweep.scenario, run, result);
+  sweep.first = story::breakdown_of(*sweep.scenario, run, result);
 }
 
 // The seeds are shared out among the jobs; the sums do not depend on who ran which.
-Sweep sweep_scenario(const Problem& problem, const Scenario& scenario, const Cast& cast,
-                     const CheckOptions& options, CheckProgress& progress) {
+Sweep sweep_scenario(const problem::Problem& problem, const sim::Scenario& scenario,
+                     const problem::ImplementationChoice& choice, const CheckOptions& options,
+                     CheckProgress& progress) {
   Sweep sweep{.scenario = &scenario, .seen = {}};
   std::mutex mutex;
   std::size_t done = 0;
   share_out(0, options.seeds, options.jobs, [&](std::size_t i) {
-    RunRequest request{.scenario = std::string(scenario.name), .options = options.run};
-    cast.play_in(request);
+    problem::RunRequest request{.scenario = std::string(scenario.name), .options = options.run};
+    choice.play_in(request);
     request.options.seed = options.first_seed + i;
-    const Recording recording = problem.run(request);
+    const problem::Recording recording = problem.run(request);
     const std::scoped_lock lock(mutex);
     add_run(sweep, recording.result, request.options);
     progress.show(++done, options.seeds);
     return true;
   });
-  if (sweep.first) shrink(*sweep.first, problem, cast);
+  if (sweep.first) story::shrink(*sweep.first, problem, choice);
   return sweep;
 }
 
 // Of the witnesses, unless each is asked for, only those that no seed has shown.
-void print_counts(const Problem& problem, const Sweep& sweep, const CheckOptions& options,
-                  Terminal& terminal) {
-  const bool is_brief = options.verdicts == VerdictForm::brief;
+void print_counts(const problem::Problem& problem, const Sweep& sweep, const CheckOptions& options,
+                  screen::Terminal& terminal) {
+  const bool is_brief = options.verdicts == story::VerdictForm::brief;
   const std::string all = counted(options.seeds, "seed");
   std::vector<std::string_view> unseen;
   for (const auto& [id, seeds] : sweep.seen) {
@@ -99,19 +106,19 @@ void print_counts(const Problem& problem, const Sweep& sweep, const CheckOptions
   }
 }
 
-void print_sweep(const Problem& problem, const Sweep& sweep, const CheckOptions& options,
-                 Terminal& terminal) {
+void print_sweep(const problem::Problem& problem, const Sweep& sweep, const CheckOptions& options,
+                 screen::Terminal& terminal) {
   const bool fine = sweep.broken_seeds == 0;
-  terminal.line(
-      fmt::format("  {} {:<9} {:<24} {:>13} {:>19}",
-                  terminal.styled(fine ? Style::good : Style::bad, fine ? "holds " : "BROKEN"),
-                  sweep.scenario->id, sweep.scenario->name, counted(options.seeds, "seed"),
-                  counted(sweep.events, "event")));
+  terminal.line(fmt::format(
+      "  {} {:<9} {:<24} {:>13} {:>19}",
+      terminal.styled(fine ? screen::Style::good : screen::Style::bad, fine ? "holds " : "BROKEN"),
+      sweep.scenario->id, sweep.scenario->name, counted(options.seeds, "seed"),
+      counted(sweep.events, "event")));
   print_counts(problem, sweep, options, terminal);
   if (fine) return;
   terminal.line(fmt::format("         in {} of {}, first in seed {}:", sweep.broken_seeds,
                             counted(options.seeds, "seed"), sweep.first->run.seed));
-  print_breakdown(problem, *sweep.first, options.implementation, terminal);
+  story::print_breakdown(problem, *sweep.first, options.implementation, terminal);
 }
 
 std::string counts_json(const std::map<std::string_view, std::uint64_t>& counts) {
@@ -122,31 +129,34 @@ std::string counts_json(const std::map<std::string_view, std::uint64_t>& counts)
   return "{" + members + "}";
 }
 
-std::string sweep_json(const Problem& problem, const Sweep& sweep, const CheckOptions& options) {
+std::string sweep_json(const problem::Problem& problem, const Sweep& sweep,
+                       const CheckOptions& options) {
   const std::string first = sweep.first ? std::to_string(sweep.first->run.seed) : "null";
   return fmt::format(
       R"({{"name":{},"id":{},"events":{},"broken_seeds":{},"first_broken_seed":{},{},)"
       R"("seen":{},"not_judged":{}}})",
       json_quoted(sweep.scenario->name), json_quoted(sweep.scenario->id), sweep.events,
-      sweep.broken_seeds, first, breakdown_members(problem, sweep.first, options.implementation),
+      sweep.broken_seeds, first,
+      story::breakdown_members(problem, sweep.first, options.implementation),
       counts_json(sweep.seen), counts_json(sweep.not_judged));
 }
 
-std::vector<const Scenario*> chosen_scenarios(const Problem& problem, const std::string& word) {
+std::vector<const sim::Scenario*> chosen_scenarios(const problem::Problem& problem,
+                                                   const std::string& word) {
   if (!word.empty()) return scenarios_named(problem, word);
-  std::vector<const Scenario*> all;
-  for (const Scenario& one : problem.scenarios) all.push_back(&one);
+  std::vector<const sim::Scenario*> all;
+  for (const sim::Scenario& one : problem.scenarios) all.push_back(&one);
   return all;
 }
 
 // --- Explorations ---
 
-std::vector<const Exploration*> chosen_explorations(const Problem& problem,
-                                                    const std::string& word) {
+std::vector<const search::Exploration*> chosen_explorations(const problem::Problem& problem,
+                                                            const std::string& word) {
   if (word.empty()) return {};
-  if (word != "all") return {&exploration_named(problem, word)};
-  std::vector<const Exploration*> all;
-  for (const Exploration& one : problem.explorations) all.push_back(&one);
+  if (word != "all") return {&story::exploration_named(problem, word)};
+  std::vector<const search::Exploration*> all;
+  for (const search::Exploration& one : problem.explorations) all.push_back(&one);
   return all;
 }
 
@@ -165,20 +175,21 @@ std::string_view how_it_ended(search::SearchEnd end) {
   }
 }
 
-void print_explored(const Problem& problem, const Exploration& exploration,
-                    const Explored& explored, double seconds, const CheckOptions& options,
-                    Terminal& terminal) {
+void print_explored(const problem::Problem& problem, const search::Exploration& exploration,
+                    const problem::Explored& explored, double seconds, const CheckOptions& options,
+                    screen::Terminal& terminal) {
   if (explored.failure) {
-    terminal.line(fmt::format("  {} {}", terminal.styled(Style::bad, "FAILED"), exploration.name));
-    print_failure(*explored.failure, terminal);
+    terminal.line(
+        fmt::format("  {} {}", terminal.styled(screen::Style::bad, "FAILED"), exploration.name));
+    story::print_failure(*explored.failure, terminal);
     return;
   }
   const search::SearchCounts& counts = explored.outcome.counts;
   const bool fine = explored.outcome.end != search::SearchEnd::violation;
-  terminal.line(
-      fmt::format("  {} {:<20} {:>9} states {:>10} transitions {:>6.1f}s",
-                  terminal.styled(fine ? Style::good : Style::bad, fine ? "holds " : "BROKEN"),
-                  exploration.name, counts.states, counts.transitions, seconds));
+  terminal.line(fmt::format(
+      "  {} {:<20} {:>9} states {:>10} transitions {:>6.1f}s",
+      terminal.styled(fine ? screen::Style::good : screen::Style::bad, fine ? "holds " : "BROKEN"),
+      exploration.name, counts.states, counts.transitions, seconds));
   terminal.paragraph(fmt::format("{} deep; {}; {}{}", counted(counts.depth, "step"),
                                  counted(exploration.nodes, "node"), exploration.bounds_text(),
                                  how_it_ended(explored.outcome.end)),
@@ -194,21 +205,36 @@ void print_explored(const Problem& problem, const Exploration& exploration,
   }
   if (fine) return;
   terminal.line();
-  print_exploration(exploration, terminal);
+  story::print_exploration(exploration, terminal);
   terminal.paragraph(fmt::format("A shortest way to the violation, {}:",
                                  counted(explored.path.steps.size(), "step")));
-  print_way(explored.path, terminal);
+  story::print_way(explored.path, terminal);
   terminal.line();
-  print_end_of_way(explored.path, terminal);
+  story::print_end_of_way(explored.path, terminal);
   if (options.save.empty()) {
     const std::string word = shell_word(options.implementation);
     terminal.paragraph(
         fmt::format("To keep this way: dsys {} check --impl {} --explore {} --save FILE; then dsys "
                     "{} demo --replay FILE{}",
                     problem.name, word, exploration.name, problem.name,
-                    is_program(options.implementation) ? " --impl " + word : ""),
+                    problem::is_program(options.implementation) ? " --impl " + word : ""),
         9);
   }
+}
+
+page::Sight sight_of_breakdown(const problem::Problem& problem,
+                               const problem::ImplementationChoice& choice,
+                               const story::Breakdown& breakdown) {
+  story::RunSpec again{.scenario = std::string(breakdown.scenario->name),
+                       .implementation = choice.word(),
+                       .run = breakdown.run};
+  if (breakdown.shrunk)
+    again = story::shrunk_demo(again.scenario, again.implementation, *breakdown.shrunk);
+  std::vector<std::string_view> judged;
+  if (!breakdown.broken.empty()) judged = {story::first_broken(breakdown.broken)};
+  page::Sight sight = page::sight_of_run(problem, choice, again, judged);
+  if (breakdown.shrunk) sight.about += " " + story::shrunk_sentence(problem, *breakdown.shrunk);
+  return sight;
 }
 
 struct Findings {
@@ -218,26 +244,27 @@ struct Findings {
   std::vector<std::string> explorations;  // as JSON
   std::uint64_t states = 0;
   std::uint64_t transitions = 0;
-  std::vector<Breakdown> breakdowns;
-  std::vector<std::pair<const Exploration*, Path>> ways;
+  std::vector<story::Breakdown> breakdowns;
+  std::vector<std::pair<const search::Exploration*, problem::Path>> ways;
 };
 
-void check_seeds(const Problem& problem, const Cast& cast, const CheckOptions& options,
-                 Findings& findings, Terminal& terminal) {
+void check_seeds(const problem::Problem& problem, const problem::ImplementationChoice& choice,
+                 const CheckOptions& options, Findings& findings, screen::Terminal& terminal) {
   const auto scenarios = chosen_scenarios(problem, options.scenario);
-  for (const Scenario* scenario : scenarios) check_nodes(*scenario, options.run.nodes);
+  for (const sim::Scenario* scenario : scenarios)
+    problem::check_nodes(*scenario, options.run.nodes);
   if (!options.json) {
     const std::string seeds = options.seeds == 1
                                   ? fmt::format("seed {}", options.first_seed)
                                   : fmt::format("seeds {} to {}", options.first_seed,
                                                 options.first_seed + options.seeds - 1);
-    terminal.line(terminal.styled(Style::strong,
-                                  fmt::format("{}: {}, {}", problem.title, cast.text(), seeds)));
+    terminal.line(terminal.styled(screen::Style::strong,
+                                  fmt::format("{}: {}, {}", problem.title, choice.text(), seeds)));
   }
   CheckProgress progress(scenarios);
-  if (progress.is_worth_weighing(options)) progress.weigh(problem, cast, options);
-  for (const Scenario* scenario : scenarios) {
-    const Sweep sweep = sweep_scenario(problem, *scenario, cast, options, progress);
+  if (progress.is_worth_weighing(options)) progress.weigh(problem, choice, options);
+  for (const sim::Scenario* scenario : scenarios) {
+    const Sweep sweep = sweep_scenario(problem, *scenario, choice, options, progress);
     progress.finish_scenario();
     findings.violation = findings.violation || sweep.broken_seeds > 0;
     if (sweep.first) findings.breakdowns.push_back(*sweep.first);
@@ -252,43 +279,51 @@ void check_seeds(const Problem& problem, const Cast& cast, const CheckOptions& o
   }
 }
 
-void check_faults(const Problem& problem, const Cast& cast, const CheckOptions& options,
-                  Findings& findings, Terminal& terminal) {
+void check_faults(const problem::Problem& problem, const problem::ImplementationChoice& choice,
+                  const CheckOptions& options, Findings& findings, screen::Terminal& terminal) {
   const auto scenarios = chosen_scenarios(problem, options.scenario);
-  for (const Scenario* scenario : scenarios) check_nodes(*scenario, options.run.nodes);
+  for (const sim::Scenario* scenario : scenarios)
+    problem::check_nodes(*scenario, options.run.nodes);
   if (!options.json) {
-    terminal.line(terminal.styled(
-        Style::strong, fmt::format("{}: {}, every fault at every moment of seed {}", problem.title,
-                                   cast.text(), options.first_seed)));
+    terminal.line(terminal.styled(screen::Style::strong,
+                                  fmt::format("{}: {}, every fault at every moment of seed {}",
+                                              problem.title, choice.text(), options.first_seed)));
   }
   CheckProgress progress(scenarios);
-  if (progress.is_worth_weighing(options)) progress.weigh(problem, cast, options);
-  for (const Scenario* scenario : scenarios) {
-    const EveryFault tried = try_every_fault(problem, *scenario, cast, options, &progress);
+  if (progress.is_worth_weighing(options)) progress.weigh(problem, choice, options);
+  story::FaultSweepOptions sweep{
+      .run = options.run, .jobs = options.jobs, .progress = [&](std::size_t done, std::size_t of) {
+        progress.show(done, of);
+      }};
+  sweep.run.seed = options.first_seed;
+  for (const sim::Scenario* scenario : scenarios) {
+    const story::EveryFault tried = story::try_every_fault(problem, *scenario, choice, sweep);
     progress.finish_scenario();
     findings.violation = findings.violation || tried.broken_runs > 0;
     if (tried.first) findings.breakdowns.push_back(*tried.first);
     if (options.json) {
-      findings.every_fault.push_back(every_fault_json(problem, tried, options.implementation));
+      findings.every_fault.push_back(
+          story::every_fault_json(problem, tried, options.implementation));
     } else {
-      print_every_fault(problem, tried, options.implementation, terminal);
-      if (!options.scenario.empty()) print_moments(tried, terminal);
+      story::print_every_fault(problem, tried, options.implementation, terminal);
+      if (!options.scenario.empty()) story::print_moments(tried, terminal);
     }
   }
 }
 
-void check_orders(const Problem& problem, const Cast& cast, const CheckOptions& options,
-                  Findings& findings, Terminal& terminal) {
+void check_orders(const problem::Problem& problem, const problem::ImplementationChoice& choice,
+                  const CheckOptions& options, Findings& findings, screen::Terminal& terminal) {
   const auto explorations = chosen_explorations(problem, options.exploration);
   if (explorations.empty()) return;
   if (!options.json) {
     terminal.line(terminal.styled(
-        Style::strong, fmt::format("{}: {}, every order of events", problem.title, cast.text())));
+        screen::Style::strong,
+        fmt::format("{}: {}, every order of events", problem.title, choice.text())));
   }
-  for (const Exploration* one : explorations) {
+  for (const search::Exploration* one : explorations) {
     const auto begin = std::chrono::steady_clock::now();
-    const Explored result =
-        explored(problem, *one, cast, options.limits, {.names = !options.names_apart});
+    const problem::Explored result =
+        story::explored(problem, *one, choice, options.limits, {.names = !options.names_apart});
     const std::chrono::duration<double> time = std::chrono::steady_clock::now() - begin;
     findings.states += result.outcome.counts.states;
     findings.transitions += result.outcome.counts.transitions;
@@ -297,31 +332,31 @@ void check_orders(const Problem& problem, const Cast& cast, const CheckOptions& 
     findings.violation = findings.violation || has_way || result.failure;
     if (has_way) findings.ways.emplace_back(one, result.path);
     if (has_way && is_first && !options.save.empty()) {
-      save_way(options.save, {.problem = std::string(problem.name),
-                              .exploration = std::string(one->name),
-                              .opening = one->opening_text(),
-                              .implementation = options.implementation,
-                              .steps = result.path.steps});
+      search::save_way(options.save, {.problem = std::string(problem.name),
+                                      .exploration = std::string(one->name),
+                                      .opening = one->opening_text(),
+                                      .implementation = options.implementation,
+                                      .steps = result.path.steps});
     }
     if (options.json) {
-      findings.explorations.push_back(fmt::format(R"({{{},"seconds":{:.3f}}})",
-                                                  exploration_members(*one, result), time.count()));
+      findings.explorations.push_back(fmt::format(
+          R"({{{},"seconds":{:.3f}}})", story::exploration_members(*one, result), time.count()));
     } else {
       print_explored(problem, *one, result, time.count(), options, terminal);
     }
   }
 }
 
-Findings checked_by(const Problem& problem, const Cast& cast, const CheckOptions& options,
-                    Terminal& terminal) {
-  if (!options.save.empty()) (void)Terminal("--save", options.save);  // before the work
+Findings checked_by(const problem::Problem& problem, const problem::ImplementationChoice& choice,
+                    const CheckOptions& options, screen::Terminal& terminal) {
+  if (!options.save.empty()) (void)screen::Terminal("--save", options.save);  // before the work
   Findings findings;
   if (options.every_fault) {
-    check_faults(problem, cast, options, findings, terminal);
+    check_faults(problem, choice, options, findings, terminal);
   } else if (options.runs_seeds) {
-    check_seeds(problem, cast, options, findings, terminal);
+    check_seeds(problem, choice, options, findings, terminal);
   }
-  check_orders(problem, cast, options, findings, terminal);
+  check_orders(problem, choice, options, findings, terminal);
   if (options.json) {
     terminal.line(fmt::format(
         R"({{"problem":{},"implementation":{},"first_seed":{},"seeds":{},"violation":{},)"
@@ -329,33 +364,36 @@ Findings checked_by(const Problem& problem, const Cast& cast, const CheckOptions
         json_quoted(problem.name), json_quoted(options.implementation), options.first_seed,
         options.runs_seeds && !options.every_fault ? options.seeds : 0,
         findings.violation ? "true" : "false", findings.states, findings.transitions,
-        json_array(findings.scenarios), json_array(findings.every_fault),
-        json_array(findings.explorations)));
+        story::json_array(findings.scenarios), story::json_array(findings.every_fault),
+        story::json_array(findings.explorations)));
   }
   return findings;
 }
 
 }  // namespace
 
-int check_problem(const Problem& problem, const CheckOptions& options, Terminal& terminal) {
-  const Cast cast = implementation_named(problem, options.implementation);
-  return checked_by(problem, cast, options, terminal).violation ? exit_violation : exit_fine;
+int check_problem(const problem::Problem& problem, const CheckOptions& options,
+                  screen::Terminal& terminal) {
+  const problem::ImplementationChoice choice =
+      problem::implementation_named(problem, options.implementation);
+  return checked_by(problem, choice, options, terminal).violation ? exit_violation : exit_fine;
 }
 
-int check_and_draw(const Problem& problem, const CheckOptions& options, const Pictures& pictures,
-                   Terminal& terminal) {
-  const Cast cast = implementation_named(problem, options.implementation);
+int check_and_draw(const problem::Problem& problem, const CheckOptions& options,
+                   const page::Pictures& pictures, screen::Terminal& terminal) {
+  const problem::ImplementationChoice choice =
+      problem::implementation_named(problem, options.implementation);
   const Findings findings =
-      checked_by(problem, cast, options, Report(pictures, terminal).terminal());
-  page::Album album{.title = fmt::format("dsys {} check: {}", problem.name, cast.text()),
+      checked_by(problem, choice, options, page::Report(pictures, terminal).terminal());
+  page::Album album{.title = fmt::format("dsys {} check: {}", problem.name, choice.text()),
                     .if_empty = findings.violation
                                     ? "The program could not be searched: there is no run to show."
                                     : "Nothing was found that breaks a guarantee."};
-  for (const Breakdown& one : findings.breakdowns)
-    album.sights.push_back(sight_of_breakdown(problem, cast, one));
+  for (const story::Breakdown& one : findings.breakdowns)
+    album.sights.push_back(sight_of_breakdown(problem, choice, one));
   for (const auto& [search, way] : findings.ways) {
     album.sights.push_back(
-        sight_of_way(problem, cast, {.exploration = std::string(search->name)}, way.steps));
+        page::sight_of_way(problem, choice, {.exploration = std::string(search->name)}, way.steps));
   }
   terminal.flush();  // whatever becomes of the files
   pictures.draw(album, terminal);

@@ -1,9 +1,14 @@
 #include "apps/dsys/commands/completion.hpp"
 
+#include "apps/dsys/planned_problem.hpp"
 #include "common/core/embedded.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/problem/problem.hpp"
+#include "common/problem/rubric.hpp"
 #include "common/terminal/markdown_sections.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
@@ -64,25 +69,25 @@ Words choices_in(std::string help) {
   return choices.size() > 1 ? choices : Words{};
 }
 
-void offer_flaws(const Problem& problem, std::string_view before, Offers& offers) {
+void offer_flaws(const problem::Problem& problem, std::string_view before, Offers& offers) {
   const std::string own = fmt::format("{}.", problem.name);
   const bool is_long = offers.begun.starts_with(fmt::format("{}{}", before, own));
-  for (const Flaw& flaw : problem.flaws) {
+  for (const check::Flaw& flaw : problem.flaws) {
     const bool is_cut = !is_long && flaw.id.starts_with(own);
     offers.add(fmt::format("{}{}", before, flaw.id.substr(is_cut ? own.size() : 0)), flaw.story);
   }
 }
 
-void offer_players(const Problem& problem, Offers& offers) {
+void offer_players(const problem::Problem& problem, Offers& offers) {
   offers.add("reference", "the answer");
   offers.add("exec:", "a command of yours");
-  for (const Alternative& one : problem.alternatives) offers.add(one.name, one.title);
+  for (const problem::Alternative& one : problem.alternatives) offers.add(one.name, one.title);
   if (offers.begun.starts_with("flaw:")) return offer_flaws(problem, "flaw:", offers);
   offers.add("flaw:", "a wrong answer");
 }
 
 // Each by as many words of its head as tell it from those before it.
-void offer_sections(const Problem& problem, Offers& offers) {
+void offer_sections(const problem::Problem& problem, Offers& offers) {
   Words earlier;
   for (const study::Section& section : study::sections_of(problem.reading)) {
     const std::string head = in_small_letters(section.head);
@@ -98,19 +103,19 @@ void offer_sections(const Problem& problem, Offers& offers) {
   }
 }
 
-void offer_of_grade(const Problem& problem, const OptionUsage& option, Offers& offers) {
+void offer_of_grade(const problem::Problem& problem, const OptionUsage& option, Offers& offers) {
   std::size_t number = 0;
-  for (const study::Stage& stage : problem.rubric.stages) {
+  for (const problem::Stage& stage : problem.rubric.stages) {
     if (option.name == "--stage") offers.add(std::to_string(++number), stage.title);
     if (option.name != "--group") continue;
-    for (const study::Group& group : stage.groups) offers.add(group.id, group.name);
+    for (const problem::Group& group : stage.groups) offers.add(group.id, group.name);
   }
 }
 
-void offer_of_problem(const Problem& problem, const OptionUsage& option, Offers& offers) {
+void offer_of_problem(const problem::Problem& problem, const OptionUsage& option, Offers& offers) {
   const std::string& name = option.name;
   if (takes_kind(option, "SCENARIO") || (name == "--scenario" && takes_kind(option, "NAME"))) {
-    for (const Scenario& one : problem.scenarios) offers.add(one.name, one.title);
+    for (const sim::Scenario& one : problem.scenarios) offers.add(one.name, one.title);
   }
   if (takes_kind(option, "FLAW") || name == "--flaw") offer_flaws(problem, "", offers);
   if (takes_kind(option, "IMPL")) offer_players(problem, offers);
@@ -118,7 +123,7 @@ void offer_of_problem(const Problem& problem, const OptionUsage& option, Offers&
   if (name == "--engine") offers.add(problem.engine);
   if (name == "--explore") {
     offers.add("all");
-    for (const Exploration& one : problem.explorations) offers.add(one.name, one.title);
+    for (const search::Exploration& one : problem.explorations) offers.add(one.name, one.title);
   }
   if (name == "--property") {
     for (const check::Property& one : problem.properties) offers.add(one.text.id, one.text.name);
@@ -133,8 +138,8 @@ void offer_problems(const Commands& commands, Offers& offers) {
   }
 }
 
-void offer_values(const Commands& commands, const Problem* problem, const OptionUsage& option,
-                  Offers& offers) {
+void offer_values(const Commands& commands, const problem::Problem* problem,
+                  const OptionUsage& option, Offers& offers) {
   if (problem != nullptr) offer_of_problem(*problem, option, offers);
   if (takes_kind(option, "PROBLEM")) offer_problems(commands, offers);
   if (offers.lines.empty()) {
@@ -171,7 +176,7 @@ const OptionUsage* awaited_after(const Usage& usage, const Words& arguments) {
   return nullptr;
 }
 
-void offer_arguments(const Commands& commands, const Problem* problem, const Usage& usage,
+void offer_arguments(const Commands& commands, const problem::Problem* problem, const Usage& usage,
                      const Words& arguments, Offers& offers) {
   const OptionUsage* awaited = awaited_after(usage, arguments);
   const bool may_be_option = awaited == nullptr || awaited->name.empty();
@@ -210,7 +215,7 @@ void offer_topics(const Commands& commands, Words path, Offers& offers) {
 }
 
 void offer_after(const Commands& commands, Words typed, Offers& offers) {
-  const Problem* const problem = typed.empty() ? nullptr : commands.problem_of(typed[0]);
+  const problem::Problem* const problem = typed.empty() ? nullptr : commands.problem_of(typed[0]);
   const std::size_t verb_at = problem == nullptr ? 0 : 1;
   if (typed.size() > verb_at && typed[verb_at] == "help") {
     std::erase(typed, "help");
@@ -235,7 +240,7 @@ void offer_after(const Commands& commands, Words typed, Offers& offers) {
 
 }  // namespace
 
-int print_completions(const Commands& commands, Words typed, Terminal& terminal) {
+int print_completions(const Commands& commands, Words typed, screen::Terminal& terminal) {
   if (typed.empty()) typed.emplace_back();
   Offers offers{.begun = typed.back()};
   typed.pop_back();
@@ -245,7 +250,7 @@ int print_completions(const Commands& commands, Words typed, Terminal& terminal)
   return exit_fine;
 }
 
-int print_completion_script(std::string_view shell, Terminal& terminal) {
+int print_completion_script(std::string_view shell, screen::Terminal& terminal) {
   const std::string_view script = text_of(shells::embedded_files, fmt::format("dsys.{}", shell));
   if (script.empty()) refuse_choice("completion", shell, {"bash", "zsh", "fish"});
   terminal.part(script);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "apps/dsys/usage.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <string_view>
 
@@ -10,9 +11,9 @@ namespace dsys::cli {
 
 // A line for each word that could be meant: the whole word, a tab, and what it is. If there is none
 // and the shell should look for a file, the one line ":files" or ":folders".
-int print_completions(const Commands& commands, Words typed, Terminal& terminal);
+int print_completions(const Commands& commands, Words typed, screen::Terminal& terminal);
 
 // Throws UsageError if there is none for this shell.
-int print_completion_script(std::string_view shell, Terminal& terminal);
+int print_completion_script(std::string_view shell, screen::Terminal& terminal);
 
 }  // namespace dsys::cli

@@ -1,20 +1,26 @@
-#include "common/study/progress_tracking.hpp"
-#include "common/narration/run_report.hpp"
+#include "apps/dsys/commands/demo.hpp"
+
 #include "apps/dsys/scenario_file.hpp"
-#include "common/narration/story_printer.hpp"
-#include "apps/dsys/verbs.hpp"
-#include "common/narration/verdict_printer.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
+#include "common/core/text.hpp"
+#include "common/narration/lanes.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/narration/story_printer.hpp"
+#include "common/narration/verdict_printer.hpp"
 #include "common/narration/watch.hpp"
+#include "common/study/progress_tracking.hpp"
+#include "common/terminal/progress_bar.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <functional>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -24,32 +30,33 @@ namespace {
 // A demo is to be read on one screen or two.
 constexpr std::size_t demo_story_lines_max = 60;
 
-void print_setting(const Chosen& chosen, const DemoOptions& options, Terminal& terminal) {
-  const Scenario& scenario = *chosen.scenario;
+void print_setting(const Chosen& chosen, const DemoOptions& options, screen::Terminal& terminal) {
+  const sim::Scenario& scenario = *chosen.scenario;
   terminal.paragraph(terminal.styled(
-      Style::faint,
+      screen::Style::faint,
       fmt::format("Scenario {} ({}), {}, seed {}, {}; {}.", scenario.name, scenario.id,
                   counted(options.run.nodes.value_or(scenario.nodes), "node"), options.run.seed,
-                  chosen.cast.text(), scenario.link.describe())));
+                  chosen.implementation.text(), scenario.link.describe())));
 }
 
 // Its point, and what one needs to follow it. A story has its setting at the end.
-void print_head(const Problem& problem, const Chosen& chosen, const DemoOptions& options,
-                const check::Outset& outset, Terminal& terminal) {
-  const Scenario& scenario = *chosen.scenario;
+void print_head(const problem::Problem& problem, const Chosen& chosen, const DemoOptions& options,
+                const check::Outset& outset, screen::Terminal& terminal) {
+  const sim::Scenario& scenario = *chosen.scenario;
   terminal.paragraph(
-      terminal.styled(Style::strong, fmt::format("{}: {}", problem.title, scenario.title)));
+      terminal.styled(screen::Style::strong, fmt::format("{}: {}", problem.title, scenario.title)));
   if (!scenario.look_for.empty()) terminal.paragraph(fmt::format("Watch: {}", scenario.look_for));
-  if (options.form != TraceForm::story) {
+  if (options.form != story::TraceForm::story) {
     print_setting(chosen, options, terminal);
   } else if (options.implementation != "reference") {
-    const bool is_other_way = chosen.cast.alternative != nullptr;
-    terminal.paragraph(fmt::format("{} {}.", is_other_way ? "Here:" : "With", chosen.cast.text()));
+    const bool is_other_way = chosen.implementation.alternative != nullptr;
+    terminal.paragraph(
+        fmt::format("{} {}.", is_other_way ? "Here:" : "With", chosen.implementation.text()));
   }
   // The others are named by their scenario.
   if (outset.has_nodes_under_test && !problem.configuration.empty()) {
-    terminal.paragraph(
-        terminal.styled(Style::faint, fmt::format("{}", fmt::join(problem.configuration, " "))));
+    terminal.paragraph(terminal.styled(screen::Style::faint,
+                                       fmt::format("{}", fmt::join(problem.configuration, " "))));
   }
   if (options.run.script) {
     const std::string steps = fmt::format("{}", fmt::join(*options.run.script, "; "));
@@ -60,7 +67,7 @@ void print_head(const Problem& problem, const Chosen& chosen, const DemoOptions&
     terminal.paragraph(fmt::format("Without {}.", fmt::join(options.run.absent, ", ")));
   }
   constexpr std::size_t drawn_told_max = 6;  // the story tells each of them when it strikes
-  if (options.form == TraceForm::story && outset.drawn_faults.size() > drawn_told_max) {
+  if (options.form == story::TraceForm::story && outset.drawn_faults.size() > drawn_told_max) {
     terminal.paragraph(
         fmt::format("Drawn from the seed: {} faults and remedies.", outset.drawn_faults.size()));
   } else {
@@ -74,12 +81,12 @@ void print_head(const Problem& problem, const Chosen& chosen, const DemoOptions&
 // Runs the scenario, and hands each entry on as it happens: a long trace is larger than the memory.
 class Showing final : public Observer {
  public:
-  Showing(const Problem& problem, const Chosen& chosen, const DemoOptions& options,
-          Terminal& terminal)
+  Showing(const problem::Problem& problem, const Chosen& chosen, const DemoOptions& options,
+          screen::Terminal& terminal)
       : problem_(problem), chosen_(chosen), options_(options), terminal_(terminal) {}
 
   check::RunResult as_metrics() {
-    const Recording recording = run();
+    const problem::Recording recording = run();
     terminal_.part(recording.metrics + '\n');
     return recording.result;
   }
@@ -92,7 +99,7 @@ class Showing final : public Observer {
                     json_quoted(problem_.name), json_quoted(chosen_.scenario->name),
                     json_quoted(chosen_.scenario->id), options_.run.seed,
                     options_.run.nodes.value_or(chosen_.scenario->nodes),
-                    json_quoted(chosen_.cast.word()), options_.engine_json));
+                    json_quoted(chosen_.implementation.word()), options_.engine_json));
     // An engine may fail half way, and half a document is of no use.
     std::string held;
     print_ = [this, &held, comma = ""](const trace::Entry& entry) mutable {
@@ -101,19 +108,19 @@ class Showing final : public Observer {
       terminal_.part(held);
       held.clear();
     };
-    const Recording recording = run();
+    const problem::Recording recording = run();
     const check::RunResult& result = recording.result;
     const std::string answer = answer_of_run();
     terminal_.part(held);
     std::vector<std::string> verdicts;
-    for (const check::Verdict& one : result.verdicts) verdicts.push_back(verdict_json(one));
+    for (const check::Verdict& one : result.verdicts) verdicts.push_back(story::verdict_json(one));
     terminal_.line(fmt::format(
         R"(],"script":{},"without":{},"events":{},"time_ns":{},"violation":{},"failure":{},)"
         R"({}"verdicts":{}}})",
-        texts_json(result.script), texts_json(options_.run.absent), result.events,
-        result.ending.time.count(), !result.is_fine(), failure_json(result.failure),
+        story::texts_json(result.script), story::texts_json(options_.run.absent), result.events,
+        result.ending.time.count(), !result.is_fine(), story::failure_json(result.failure),
         answer.empty() ? "" : fmt::format(R"("answer":{},)", json_quoted(answer)),
-        json_array(verdicts)));
+        story::json_array(verdicts)));
     return result;
   }
 
@@ -121,33 +128,34 @@ class Showing final : public Observer {
     print_ = [this](const trace::Entry& entry) { terminal_.line(trace::json_line(entry)); };
     check::RunResult result = run().result;
     if (result.failure) {
-      terminal_.line(
-          fmt::format(R"({{"event":"failure","failure":{}}})", failure_json(result.failure)));
+      terminal_.line(fmt::format(R"({{"event":"failure","failure":{}}})",
+                                 story::failure_json(result.failure)));
     }
     for (const check::Verdict& one : result.verdicts) {
-      terminal_.line(fmt::format(R"({{"event":"verdict","verdict":{}}})", verdict_json(one)));
+      terminal_.line(
+          fmt::format(R"({{"event":"verdict","verdict":{}}})", story::verdict_json(one)));
     }
     return result;
   }
 
   check::RunResult as_text() {
-    const bool is_story = options_.form == TraceForm::story;
+    const bool is_story = options_.form == story::TraceForm::story;
     tells_story_ = is_story;
     request_.options.on_outset = [this](const check::Outset& outset) { begin_text(outset); };
-    const Recording recording = run();
+    const problem::Recording recording = run();
     if (is_story) {
-      lanes_ =
-          Lanes::begin(options_.lanes, options_.form, Lanes::cast_of(nodes_, story_), terminal_);
-      print_story(story_, demo_story_lines_max, lanes_, terminal_);
+      lanes_ = story::Lanes::begin(options_.lanes, options_.form,
+                                   story::Lanes::cast_of(nodes_, story_), terminal_);
+      story::print_story(story_, demo_story_lines_max, lanes_, terminal_);
     }
-    if (options_.form != TraceForm::none) terminal_.line();
-    tell_verdicts(problem_, recording.result, options_.verdicts, terminal_);
+    if (options_.form != story::TraceForm::none) terminal_.line();
+    story::tell_verdicts(problem_, recording.result, options_.verdicts, terminal_);
     print_remarks(problem_, *chosen_.scenario, options_.run, terminal_);
     if (is_story) print_setting(chosen_, options_, terminal_);
-    print_command(is_story ? "Every message: " : "The story: ",
-                  fmt::format("dsys {} {}", command_words(problem_, options_),
-                              is_story ? "--trace messages" : "--trace story"),
-                  terminal_);
+    story::print_command(is_story ? "Every message: " : "The story: ",
+                         fmt::format("dsys {} {}", story::command_words(problem_, options_),
+                                     is_story ? "--trace messages" : "--trace story"),
+                         terminal_);
     if (is_story && !options_.on_engine) {
       terminal_.paragraph(
           problem_.explorations.empty()
@@ -157,7 +165,7 @@ class Showing final : public Observer {
     }
     if (const std::string answer = answer_of_run(); !answer.empty()) {
       terminal_.line();
-      terminal_.labelled(terminal_.styled(Style::strong, "Answer: "), answer);
+      terminal_.labelled(terminal_.styled(screen::Style::strong, "Answer: "), answer);
     }
     return recording.result;
   }
@@ -168,8 +176,8 @@ class Showing final : public Observer {
     if (tells_story_ || lanes_) arrows_.see(event);
     if (tells_story_) {
       if (told) story_.push_back({*told, arrows_.take(event)});
-      if (!story_.empty()) Arrows::add_later(event, story_.back());
-    } else if (trace::belongs_to(detail_of(options_.form), event.kind)) {
+      if (!story_.empty()) story::Arrows::add_later(event, story_.back());
+    } else if (trace::belongs_to(story::detail_of(options_.form), event.kind)) {
       if (lanes_) lanes_->print({trace::entry_of(event), arrows_.take(event)});
       if (print_) print_(trace::entry_of(event));
     }
@@ -182,9 +190,9 @@ class Showing final : public Observer {
   }
 
  private:
-  Recording run() {
-    chosen_.cast.play_in(request_);
-    Recording recording =
+  problem::Recording run() {
+    chosen_.implementation.play_in(request_);
+    problem::Recording recording =
         options_.on_engine ? options_.on_engine(request_) : problem_.run(request_);
     bar_.hide();
     return recording;
@@ -194,50 +202,51 @@ class Showing final : public Observer {
   std::string answer_of_run() { return options_.on_engine ? "" : watch_.answer(request_); }
 
   void begin_text(const check::Outset& outset) {
-    note_progress(problem_.name, [&](study::ProblemProgress& progress) {
+    study::note_progress(problem_.name, [&](study::ProblemProgress& progress) {
       if (chosen_.scenario->file.empty()) progress.scenarios_seen.emplace(chosen_.scenario->name);
     });
     print_head(problem_, chosen_, options_, outset, terminal_);
     nodes_ = outset.nodes;
-    if (options_.form == TraceForm::none || options_.form == TraceForm::story) return;
-    lanes_ = Lanes::begin(options_.lanes, options_.form, nodes_, terminal_);
+    if (options_.form == story::TraceForm::none || options_.form == story::TraceForm::story) return;
+    lanes_ = story::Lanes::begin(options_.lanes, options_.form, nodes_, terminal_);
     if (lanes_) return;
     print_ = [this](const trace::Entry& entry) {
-      print_trace({&entry, 1}, trace::Detail::all, terminal_);
+      story::print_trace({&entry, 1}, trace::Detail::all, terminal_);
     };
   }
 
-  const Problem& problem_;
+  const problem::Problem& problem_;
   const Chosen& chosen_;
   const DemoOptions& options_;
-  Terminal& terminal_;
-  RunRequest request_{.scenario = options_.scenario,
-                      .options = options_.run,
-                      .measures = options_.metrics,
-                      .observer = this};
+  screen::Terminal& terminal_;
+  problem::RunRequest request_{.scenario = options_.scenario,
+                               .options = options_.run,
+                               .measures = options_.metrics,
+                               .observer = this};
   std::function<void(const trace::Entry&)> print_;  // none: nothing is printed while it runs
   story::Watch watch_{problem_, *chosen_.scenario};
   bool tells_story_ = false;
-  std::vector<Beat> story_;  // which is shortened as a whole
+  std::vector<story::Beat> story_;  // which is shortened as a whole
   std::vector<NodeId> nodes_;
-  Arrows arrows_;
-  std::optional<Lanes> lanes_;
-  ProgressBar bar_{options_.scenario};
+  story::Arrows arrows_;
+  std::optional<story::Lanes> lanes_;
+  screen::ProgressBar bar_{options_.scenario};
 };
 
 }  // namespace
 
-int demo(const Problem& problem, DemoOptions options, Terminal& terminal) {
+int demo(const problem::Problem& problem, DemoOptions options, screen::Terminal& terminal) {
   if (options.scenario.empty()) options.scenario = problem.default_scenario;
-  const Chosen chosen{.scenario = &scenario_named(problem, options.scenario),
-                      .cast = implementation_named(problem, options.implementation)};
+  const Chosen chosen{
+      .scenario = &scenario_named(problem, options.scenario),
+      .implementation = problem::implementation_named(problem, options.implementation)};
   options.scenario = chosen.scenario->name;
-  check_nodes(*chosen.scenario, options.run.nodes);
+  problem::check_nodes(*chosen.scenario, options.run.nodes);
   Showing showing(problem, chosen, options, terminal);
-  const check::RunResult result = options.metrics                   ? showing.as_metrics()
-                                  : options.json                    ? showing.as_document()
-                                  : options.form == TraceForm::json ? showing.as_json_lines()
-                                                                    : showing.as_text();
+  const check::RunResult result = options.metrics                          ? showing.as_metrics()
+                                  : options.json                           ? showing.as_document()
+                                  : options.form == story::TraceForm::json ? showing.as_json_lines()
+                                                                           : showing.as_text();
   return result.is_fine() ? exit_fine : exit_violation;
 }
 

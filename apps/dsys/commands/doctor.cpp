@@ -1,8 +1,10 @@
-#include "common/narration/run_report.hpp"
+#include "apps/dsys/engine_commands/engine_commands.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
 #include "common/engines/systems.hpp"
-#include "apps/dsys/engine_commands/engine_commands.hpp"
+#include "common/narration/run_report.hpp"
 #include "common/net/run_resources.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
@@ -48,37 +50,38 @@ std::string finding_json(const Finding& finding) {
       text(found.place), text(finding.trouble), json_quoted(finding.system.install));
 }
 
-void print_finding(const Finding& finding, cli::Terminal& terminal) {
-  const auto print = [&](cli::Style style, std::string_view state, std::string_view text) {
+void print_finding(const Finding& finding, screen::Terminal& terminal) {
+  const auto print = [&](screen::Style style, std::string_view state, std::string_view text) {
     terminal.labelled(fmt::format("{:<11}{} ", finding.system.title,
                                   terminal.styled(style, fmt::format("{:<7}", state))),
                       printable(text));
   };
   if (!finding.found) {
-    print(cli::Style::bad, "missing",
+    print(screen::Style::bad, "missing",
           fmt::format("get it, in the sources of dsys: {}", finding.system.install));
   } else if (!finding.trouble.empty()) {
-    print(cli::Style::bad, "broken", fmt::format("{}: {}", finding.found->place, finding.trouble));
+    print(screen::Style::bad, "broken",
+          fmt::format("{}: {}", finding.found->place, finding.trouble));
   } else {
-    print(cli::Style::good, finding.found->version, finding.found->place);
+    print(screen::Style::good, finding.found->version, finding.found->place);
   }
   for (const std::string_view use : finding.system.uses) {
-    terminal.line(terminal.styled(cli::Style::faint, fmt::format("{:19}dsys {}", "", use)));
+    terminal.line(terminal.styled(screen::Style::faint, fmt::format("{:19}dsys {}", "", use)));
   }
 }
 
 }  // namespace
 
-int doctor(bool json, cli::Terminal& terminal) {
+int doctor(bool json, screen::Terminal& terminal) {
   return status_of([&] {
     std::vector<std::string> rows;
     for (const System& system : systems()) {
       const Finding finding = examine(system);
       json ? rows.push_back(finding_json(finding)) : print_finding(finding, terminal);
     }
-    terminal.line(json ? fmt::format(R"({{"engines":{}}})", cli::json_array(rows))
+    terminal.line(json ? fmt::format(R"({{"engines":{}}})", story::json_array(rows))
                        : "\nAll else, grades too, runs in the simulator and needs none of these.");
-    return cli::exit_fine;
+    return exit_fine;
   });
 }
 

@@ -2,10 +2,10 @@
 #pragma once
 
 #include "apps/dsys/parsing.hpp"
-#include "apps/dsys/verbs.hpp"
+#include "common/problem/problem.hpp"
 
 namespace dsys::cli {
 
-int grade_command(const Problem& problem, const Words& words);
+int grade_command(const problem::Problem& problem, const Words& words);
 
 }  // namespace dsys::cli

@@ -1,8 +1,11 @@
 // `dsys PROBLEM help faults`: the words for faults, scripts and what they wait for.
-#include "common/node_protocol/protocol_types.hpp"
+#include "apps/dsys/commands/commands.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/narration/run_report.hpp"
-#include "apps/dsys/verbs.hpp"
+#include "common/node_protocol/protocol_types.hpp"
+#include "common/problem/problem.hpp"
 #include "common/simulator/fault.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -28,7 +31,7 @@ constexpr std::array<Row, 5> moments{
      {"event 120 FAULT", "at the event of this number; --trace json shows the numbers"},
      {"FAULT", "at once, after the step before it"}}};
 
-void print_rows(std::span<const Row> rows, Terminal& terminal) {
+void print_rows(std::span<const Row> rows, screen::Terminal& terminal) {
   constexpr std::size_t form_width = 28;
   for (const auto& [form, what] : rows) {
     const bool is_long = form.size() > form_width;
@@ -44,7 +47,7 @@ std::string fields_of(const bridge::NamedType& type) {
   return names.empty() ? type.name : fmt::format("{} ({})", type.name, fmt::join(names, ", "));
 }
 
-void print_events(const Problem& problem, Terminal& terminal) {
+void print_events(const problem::Problem& problem, screen::Terminal& terminal) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 4> verbs{
       {{"emits", "outputs"},
        {"sends, receives, loses", "messages"},
@@ -62,21 +65,22 @@ void print_events(const Problem& problem, Terminal& terminal) {
   terminal.line("  syncs, restarts         alone");
 }
 
-std::string roles_of(const Problem& problem) {
+std::string roles_of(const problem::Problem& problem) {
   std::set<std::string_view> roles;
-  for (const Scenario& one : problem.scenarios) roles.insert(one.roles.begin(), one.roles.end());
+  for (const sim::Scenario& one : problem.scenarios)
+    roles.insert(one.roles.begin(), one.roles.end());
   return roles.empty() ? "" : fmt::format("; here also {}", fmt::join(roles, ", "));
 }
 
 }  // namespace
 
-int print_faults_help(const Problem& problem, Terminal& terminal) {
+int print_faults_help(const problem::Problem& problem, screen::Terminal& terminal) {
   const auto head = [&](std::string_view text) {
     terminal.line();
-    terminal.line(terminal.styled(Style::strong, text));
+    terminal.line(terminal.styled(screen::Style::strong, text));
   };
   terminal.line(
-      terminal.styled(Style::strong, fmt::format("Faults and scripts: {}", problem.name)));
+      terminal.styled(screen::Style::strong, fmt::format("Faults and scripts: {}", problem.name)));
   terminal.paragraph(
       "A step is a fault with the moment at which it strikes. A scenario has a script of such "
       "steps, taken one after the other. --fault adds one of your own beside it; --script, once "
@@ -85,8 +89,8 @@ int print_faults_help(const Problem& problem, Terminal& terminal) {
   const std::string example =
       fmt::format("dsys {} demo --scenario {} ", problem.name, problem.default_scenario);
   terminal.line("  " + example + R"(--fault "300ms crash n1")");
-  print_command("  ", example + R"(--script "300ms crash n1" --script "after 1s restart n1")",
-                terminal);
+  story::print_command(
+      "  ", example + R"(--script "300ms crash n1" --script "after 1s restart n1")", terminal);
   head("When");
   print_rows(moments, terminal);
   head("Faults");

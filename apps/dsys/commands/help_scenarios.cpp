@@ -1,7 +1,10 @@
 // `dsys help scenarios`: the form of a scenario's file. `dsys PROBLEM help cast`: its words for who
 // takes part.
-#include "apps/dsys/verbs.hpp"
+#include "apps/dsys/commands/commands.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/problem/casting.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 #include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
@@ -108,7 +111,8 @@ class ShapeTeller {
   std::size_t told_ = 0;
 };
 
-void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes, Terminal& terminal) {
+void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes,
+                     screen::Terminal& terminal) {
   std::string_view usage = word.usage;
   const std::string_view name = take_until(usage, ' ');
   std::string rest(usage);
@@ -119,7 +123,7 @@ void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes, Termina
                : shapes.of_value(type, nullptr);
   }
   terminal.line();
-  terminal.labelled(terminal.styled(Style::strong, name) + " ", rest);
+  terminal.labelled(terminal.styled(screen::Style::strong, name) + " ", rest);
   terminal.paragraph(word.what, 4);
   while (const Type* const type = shapes.next_struct()) {
     terminal.labelled(fmt::format("    {}: ", type->name),
@@ -129,18 +133,18 @@ void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes, Termina
 
 }  // namespace
 
-int print_scenarios_help(const Problem& /*problem*/, Terminal& terminal) {
+int print_scenarios_help(const problem::Problem& /*problem*/, screen::Terminal& terminal) {
   terminal.line(scenarios_help);
   return exit_fine;
 }
 
-int print_talks_help(const Problem& /*problem*/, Terminal& terminal) {
+int print_talks_help(const problem::Problem& /*problem*/, screen::Terminal& terminal) {
   terminal.line(talks_help);
   return exit_fine;
 }
 
-int print_cast_help(const Problem& problem, Terminal& terminal) {
-  terminal.line(terminal.styled(Style::strong,
+int print_cast_help(const problem::Problem& problem, screen::Terminal& terminal) {
+  terminal.line(terminal.styled(screen::Style::strong,
                                 fmt::format("Who takes part in a scenario: {}", problem.name)));
   terminal.paragraph(
       "Each word begins a line of a scenario's file. Fields are shown with the value that they "

@@ -5,6 +5,7 @@
 #include "common/core/numbers.hpp"
 #include "common/history/check_history.hpp"
 #include "common/os/memory_limit.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
@@ -127,7 +128,7 @@ int history_check_command(const Words& words) {
   app.add_flag("--json", options.json, "one JSON document");
   app.footer(check_footer());
   parse_with_file(app, "dsys history check", words, options);
-  Terminal terminal;
+  screen::Terminal terminal;
   return cli::finished(terminal, check_history(options, terminal));
 }
 
@@ -138,7 +139,7 @@ int history_sort_command(const Words& words) {
   app.footer("  cat client*.log | dsys history sort | dsys history check --model register");
   HistoryOptions options;
   parse_with_file(app, "dsys history sort", words, options);
-  Terminal terminal;
+  screen::Terminal terminal;
   return cli::finished(terminal, sort_history(options, terminal));
 }
 

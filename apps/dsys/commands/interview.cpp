@@ -1,18 +1,18 @@
 #include "apps/dsys/commands/interview.hpp"
 
-#include "common/formats/json.hpp"
-#include "common/study/progress_tracking.hpp"
-#include "common/os/temporary_folder.hpp"
-#include "apps/dsys/verbs.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
+#include "common/formats/json.hpp"
+#include "common/os/text_file.hpp"
+#include "common/problem/problem.hpp"
 #include "common/study/interview/feedback.hpp"
 #include "common/study/interview/interviewer.hpp"
 #include "common/study/interview/sheet.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/terminal/paging.hpp"
-#include "common/os/text_file.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -21,7 +21,12 @@
 #include <initializer_list>
 #include <iostream>
 #include <memory>
+#include <optional>
+#include <string>
+#include <system_error>
 #include <utility>
+
+#include <unistd.h>
 
 namespace dsys::cli {
 namespace {
@@ -128,7 +133,7 @@ class NotesFile {
  public:
   explicit NotesFile(std::string path) : path_(std::move(path)) {
     if (path_.empty()) return;
-    (void)Terminal("--save", path_);
+    (void)screen::Terminal("--save", path_);
     (void)earlier_notes(path_);
   }
 
@@ -144,8 +149,8 @@ class NotesFile {
     std::string all = earlier_notes(path_);
     const std::size_t begin = own_.empty() ? std::string::npos : all.rfind(own_ + '\n');
     if (begin != std::string::npos) all.erase(begin, own_.size() + 1);
-    own_ = printed([&](Terminal& into) { tell(interview::Voice(into)); });
-    Terminal file("--save", path_);
+    own_ = screen::printed([&](screen::Terminal& into) { tell(interview::Voice(into)); });
+    screen::Terminal file("--save", path_);
     file.part(all + own_);
     file.finish();
   }
@@ -155,20 +160,21 @@ class NotesFile {
   std::string own_;
 };
 
-void note_part(const Problem& problem, const interview::Record& so_far) {
+void note_part(const problem::Problem& problem, const interview::Record& so_far) {
   const interview::PlayedPart& part = so_far.parts.back();
-  note_progress(problem.name, [&](study::ProblemProgress& known) {
+  study::note_progress(problem.name, [&](study::ProblemProgress& known) {
     study::PartResult& result = known.interview[std::string(part.form->name)];
     result = {.score = part.score(so_far.level),
               .level = std::string(name_of(so_far.level)),
               .played = result.played + 1,
-              .day = today()};
+              .day = study::today()};
   });
 }
 
 }  // namespace
 
-int interview_about(const Problem& problem, const InterviewOptions& options, Terminal& terminal) {
+int interview_about(const problem::Problem& problem, const InterviewOptions& options,
+                    screen::Terminal& terminal) {
   const interview::Guide guide = interview::guide_of(problem);
   const bool has_person = isatty(STDIN_FILENO) != 0 && terminal.height();
   if (options.sheet || (options.answers.empty() && !has_person)) {
@@ -183,7 +189,7 @@ int interview_about(const Problem& problem, const InterviewOptions& options, Ter
   const interview::Voice voice = options.json ? interview::Voice() : interview::Voice(terminal);
   const auto candidate = candidate_for(options, voice);
   NotesFile notes(options.save);
-  const study::ProblemProgress progress = known_progress()[std::string(problem.name)];
+  const study::ProblemProgress progress = study::known_progress()[std::string(problem.name)];
   // Each part is kept at its end, so that it is not lost however the interview ends.
   const auto keep_part = [&](const interview::Record& so_far) {
     note_part(problem, so_far);

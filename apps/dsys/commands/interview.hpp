@@ -1,9 +1,10 @@
 // The verbs that prepare for the interview itself: `interview`, `plan`, and the cards of `quiz`.
 #pragma once
 
-#include "apps/dsys/names.hpp"
+#include "common/problem/problem.hpp"
 #include "common/study/interview/plan.hpp"
 #include "common/study/interview/rules.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <optional>
 #include <string>
@@ -20,13 +21,14 @@ struct InterviewOptions {
   bool json = false;
 };
 // Without a script, a pipe on either side gets the sheet.
-int interview_about(const Problem& problem, const InterviewOptions& options, Terminal& terminal);
+int interview_about(const problem::Problem& problem, const InterviewOptions& options,
+                    screen::Terminal& terminal);
 
-int show_plan(const std::vector<const Problem*>& problems, interview::TimeLeft time, bool json,
-              Terminal& terminal);
+int show_plan(const std::vector<const problem::Problem*>& problems, interview::TimeLeft time,
+              bool json, screen::Terminal& terminal);
 
 // The file "-" is standard output.
-int write_cards(const std::vector<const Problem*>& problems, const std::string& file,
-                Terminal& terminal);
+int write_cards(const std::vector<const problem::Problem*>& problems, const std::string& file,
+                screen::Terminal& terminal);
 
 }  // namespace dsys::cli

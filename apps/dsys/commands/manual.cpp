@@ -1,7 +1,11 @@
 #include "apps/dsys/commands/manual.hpp"
 
+#include "apps/dsys/planned_problem.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/os/atomic_file.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
@@ -143,7 +147,7 @@ void add_commands(const Commands& commands, const Words& path, ManPage& page) {
   if (!usage->footer.empty()) page.lines(usage->footer);
 }
 
-ManPage man_page_of(const Commands& commands, const Problem& problem) {
+ManPage man_page_of(const Commands& commands, const problem::Problem& problem) {
   ManPage page(fmt::format("dsys-{}", problem.name), problem.title, commands.extras.version);
   page.head("SYNOPSIS");
   page.paragraph(fmt::format("`dsys {}` [VERB] [OPTIONS]", problem.name));
@@ -153,10 +157,10 @@ ManPage man_page_of(const Commands& commands, const Problem& problem) {
   page.head("VERBS");
   add_commands(commands, {std::string(problem.name)}, page);
   page.head("SCENARIOS");
-  for (const Scenario& one : problem.scenarios)
+  for (const sim::Scenario& one : problem.scenarios)
     page.entry(fmt::format("`{}`", one.name), one.title);
   page.head("FLAWS");
-  for (const Flaw& one : problem.flaws) page.entry(fmt::format("`{}`", one.id), one.story);
+  for (const check::Flaw& one : problem.flaws) page.entry(fmt::format("`{}`", one.id), one.story);
   page.head("SEE ALSO");
   page.paragraph("`dsys`(1)");
   return page;
@@ -190,7 +194,8 @@ void add_ending(ManPage& page) {
   page.entry("`3`", "dsys or a real engine failed, or a program could not be judged");
 }
 
-ManPage first_man_page(const Commands& commands, const std::vector<const Problem*>& problems) {
+ManPage first_man_page(const Commands& commands,
+                       const std::vector<const problem::Problem*>& problems) {
   ManPage page("dsys", "distributed-systems interview problems that run and break",
                commands.extras.version);
   add_beginning(page);
@@ -217,15 +222,15 @@ ManPage first_man_page(const Commands& commands, const std::vector<const Problem
 
 }  // namespace
 
-int write_manual(const Commands& commands, const std::string& folder, Terminal& terminal) {
-  std::vector<const Problem*> problems;
+int write_manual(const Commands& commands, const std::string& folder, screen::Terminal& terminal) {
+  std::vector<const problem::Problem*> problems;
   for (const PlannedProblem& one : commands.problems) {
     if (one.problem != nullptr) problems.push_back(&one.problem());
   }
   std::error_code told_by_the_first_page;
   std::filesystem::create_directories(folder, told_by_the_first_page);
   first_man_page(commands, problems).write_into(folder);
-  for (const Problem* const one : problems) man_page_of(commands, *one).write_into(folder);
+  for (const problem::Problem* const one : problems) man_page_of(commands, *one).write_into(folder);
   terminal.paragraph(
       fmt::format("dsys.1 and a page for each problem are in {}", in_quotes(folder)));
   return exit_fine;

@@ -3,12 +3,13 @@
 #pragma once
 
 #include "apps/dsys/usage.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <string>
 
 namespace dsys::cli {
 
 // Makes the folder if it is missing. Throws UsageError if a page cannot be written.
-int write_manual(const Commands& commands, const std::string& folder, Terminal& terminal);
+int write_manual(const Commands& commands, const std::string& folder, screen::Terminal& terminal);
 
 }  // namespace dsys::cli

@@ -1,15 +1,16 @@
 // `dsys plan`, and the cards of `dsys quiz --anki`: what a learner takes away from the screen.
 #include "common/study/interview/plan.hpp"
-
 #include "apps/dsys/commands/interview.hpp"
-#include "common/formats/json.hpp"
-#include "common/study/progress_tracking.hpp"
-#include "common/narration/run_report.hpp"
-#include "apps/dsys/verbs.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
+#include "common/core/text.hpp"
+#include "common/formats/json.hpp"
+#include "common/os/text_file.hpp"
+#include "common/problem/problem.hpp"
 #include "common/study/interview/anki_cards.hpp"
 #include "common/study/interview/voice.hpp"
-#include "common/os/text_file.hpp"
+#include "common/study/progress_tracking.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -18,6 +19,7 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <vector>
 
 namespace dsys::cli {
@@ -39,7 +41,7 @@ OrderedJson plan_json(const interview::Plan& plan) {
   return {{"evenings", evenings}, {"left_out", plan.left_out}};
 }
 
-void print_evenings(const interview::Plan& plan, Terminal& terminal) {
+void print_evenings(const interview::Plan& plan, screen::Terminal& terminal) {
   const interview::Voice voice(terminal);
   for (std::size_t i = 0; i < plan.evenings.size(); ++i) {
     const interview::Evening& evening = plan.evenings[i];
@@ -66,15 +68,15 @@ void check_replaceable(const std::string& file) {
 
 }  // namespace
 
-int show_plan(const std::vector<const Problem*>& problems, interview::TimeLeft time, bool json,
-              Terminal& terminal) {
-  const interview::Plan plan = plan_for(problems, known_progress(), time);
+int show_plan(const std::vector<const problem::Problem*>& problems, interview::TimeLeft time,
+              bool json, screen::Terminal& terminal) {
+  const interview::Plan plan = plan_for(problems, study::known_progress(), time);
   if (json) {
     terminal.line(plan_json(plan).dump());
     return exit_fine;
   }
   terminal.line(terminal.styled(
-      Style::strong,
+      screen::Style::strong,
       fmt::format("A plan for {} of {} minutes", counted(time.evenings, "evening"), time.minutes)));
   const interview::Voice voice(terminal);
   voice.item("", "What you have done is left out, so ask again each evening.");
@@ -87,10 +89,10 @@ int show_plan(const std::vector<const Problem*>& problems, interview::TimeLeft t
   return exit_fine;
 }
 
-int write_cards(const std::vector<const Problem*>& problems, const std::string& file,
-                Terminal& terminal) {
+int write_cards(const std::vector<const problem::Problem*>& problems, const std::string& file,
+                screen::Terminal& terminal) {
   std::vector<interview::FlashCard> cards;
-  for (const Problem* const problem : problems) {
+  for (const problem::Problem* const problem : problems) {
     const std::vector<interview::FlashCard> more = interview::cards_of(*problem);
     cards.insert(cards.end(), more.begin(), more.end());
   }
@@ -105,7 +107,7 @@ int write_cards(const std::vector<const Problem*>& problems, const std::string& 
     return exit_fine;
   }
   check_replaceable(file);
-  Terminal deck("--anki", file);
+  screen::Terminal deck("--anki", file);
   deck.part(anki_text(cards));
   deck.finish();
   terminal.paragraph(fmt::format("Wrote {} to {}. In Anki: File, Import.",

@@ -1,15 +1,18 @@
 #include "apps/dsys/commands/play.hpp"
 
-#include "common/narration/counterexample_printer.hpp"
 #include "apps/dsys/output/play_table.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/model_checker/saved_counterexample.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
+#include "common/model_checker/saved_counterexample.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/os/signals.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/colors.hpp"
+#include "common/terminal/output_file.hpp"
+#include "common/terminal/terminal.hpp"
 #include "common/visualizer/export.hpp"
 #include "common/visualizer/play_server.hpp"
-#include "common/terminal/colors.hpp"
-#include "common/os/signals.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,7 +23,8 @@
 #include <iostream>
 #include <optional>
 #include <sstream>
-#include <string_view>
+#include <string>
+#include <system_error>
 #include <vector>
 
 #include <unistd.h>
@@ -28,24 +32,24 @@
 namespace dsys::cli {
 namespace {
 
-int list_games(const Problem& problem, bool json, Terminal& terminal) {
+int list_games(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
   std::vector<std::string> rows;
-  for (const Exploration& search : problem.explorations) {
+  for (const search::Exploration& search : problem.explorations) {
     std::vector<std::string> flaws;
-    for (const Flaw& flaw : problem.flaws) {
+    for (const check::Flaw& flaw : problem.flaws) {
       if (flaw.exploration == search.name) flaws.emplace_back(flaw.name());
     }
     rows.push_back(fmt::format(R"({{"name":{},"title":{},"flaws":{}}})", json_quoted(search.name),
-                               json_quoted(search.title), texts_json(flaws)));
+                               json_quoted(search.title), story::texts_json(flaws)));
     if (json) continue;
-    terminal.line(terminal.styled(Style::strong, search.name));
+    terminal.line(terminal.styled(screen::Style::strong, search.name));
     terminal.paragraph(search.title, 4);
     if (!flaws.empty())
       terminal.labelled("    --break ", fmt::format("{}", fmt::join(flaws, ", ")));
   }
   terminal.line(json
                     ? fmt::format(R"({{"problem":{},"searches":{}}})", json_quoted(problem.name),
-                                  json_array(rows))
+                                  story::json_array(rows))
                     : fmt::format("\nPlay one: dsys {0} play SEARCH, or dsys {0} play --break FLAW",
                                   problem.name));
   return exit_fine;
@@ -54,7 +58,7 @@ int list_games(const Problem& problem, bool json, Terminal& terminal) {
 // --- In a terminal ---
 
 // What the story has of one move; 0 is the opening, of which only the end is told.
-void print_happened(const page::Film& film, std::size_t move, Terminal& terminal) {
+void print_happened(const page::Film& film, std::size_t move, screen::Terminal& terminal) {
   constexpr std::size_t opening_lines_max = 8;
   const Time time = 1ms * static_cast<long>(move);
   std::vector<const page::Frame*> told;
@@ -63,15 +67,15 @@ void print_happened(const page::Film& film, std::size_t move, Terminal& terminal
   }
   if (move == 0 && told.size() > opening_lines_max) {
     terminal.line(terminal.styled(
-        Style::faint, fmt::format("      ... {} lines before these; --web shows all ...",
-                                  told.size() - opening_lines_max)));
+        screen::Style::faint, fmt::format("      ... {} lines before these; --web shows all ...",
+                                          told.size() - opening_lines_max)));
     told.erase(told.begin(), told.end() - opening_lines_max);
   }
   for (const page::Frame* one : told) {
     const NodeId node = one->entry.node;
     const bool is_fault = one->entry.kind == EventKind::fault;
     const std::string who =
-        is_fault ? terminal.styled(Style::fault, "-- ")
+        is_fault ? terminal.styled(screen::Style::fault, "-- ")
                  : screen::in_own_colour(terminal, node, fmt::format("{:<3}", to_string(node)));
     terminal.labelled(fmt::format("  {} ", who), printable(one->sentence));
   }
@@ -79,26 +83,27 @@ void print_happened(const page::Film& film, std::size_t move, Terminal& terminal
     check::RunFailure failure = *film.failure;
     failure.event = 0;  // a game has no clock
     terminal.line();
-    return print_failure(failure, terminal);
+    return story::print_failure(failure, terminal);
   }
   for (const page::Remark& one : film.remarks) {
     if (film.frames[one.frame].entry.time != time) continue;
     terminal.line();
-    terminal.paragraph(terminal.styled(Style::bad, printable(one.text)));
+    terminal.paragraph(terminal.styled(screen::Style::bad, printable(one.text)));
   }
 }
 
-void print_beginning(const PlayTable& table, Terminal& terminal) {
-  Exploration search = table.search();
+void print_beginning(const PlayTable& table, screen::Terminal& terminal) {
+  search::Exploration search = table.search();
   search.depth = UINT32_MAX;  // a game may be longer
-  terminal.paragraph(terminal.styled(Style::strong, table.task()));
+  terminal.paragraph(terminal.styled(screen::Style::strong, table.task()));
   terminal.paragraph(fmt::format("Search {}: {}.", search.name, search.title));
   terminal.paragraph(terminal.styled(
-      Style::faint,
+      screen::Style::faint,
       fmt::format("Besides deliveries: {}. {} Other games: --list; more faults: --any-fault.",
                   search.bounds_text(), how_it_is_judged)));
   std::error_code ignored;
-  if (table.setting().cast.word() == "reference" && std::filesystem::exists("dsys.json", ignored)) {
+  if (table.setting().implementation.word() == "reference" &&
+      std::filesystem::exists("dsys.json", ignored)) {
     terminal.paragraph(
         fmt::format("With your own program: dsys {} play .", table.setting().problem.name));
   }
@@ -110,19 +115,20 @@ void print_beginning(const PlayTable& table, Terminal& terminal) {
   }
 }
 
-void print_choices(const page::Play& game, Terminal& terminal) {
+void print_choices(const page::Play& game, screen::Terminal& terminal) {
   terminal.line();
-  terminal.line(terminal.styled(
-      Style::strong, game.choices().empty()
-                         ? "Nothing more can happen."
-                         : fmt::format("Move {}: what happens next?", game.chosen().size() + 1)));
+  terminal.line(terminal.styled(screen::Style::strong,
+                                game.choices().empty() ? "Nothing more can happen."
+                                                       : fmt::format("Move {}: what happens next?",
+                                                                     game.chosen().size() + 1)));
   for (std::size_t i = 0; i < game.choices().size(); ++i) {
     terminal.labelled(fmt::format("{:>4}  ", i + 1), printable(game.choices()[i].sentence));
   }
 }
 
 // The words of a line, parted by blanks or commas. None at the end of the input, and at Ctrl-C.
-std::optional<std::vector<std::string>> typed_words(const page::Play& game, Terminal& terminal) {
+std::optional<std::vector<std::string>> typed_words(const page::Play& game,
+                                                    screen::Terminal& terminal) {
   constexpr std::size_t length_max = 1000;
   terminal.prompt(fmt::format("{}u (back), s (state), ? (what to fear), {}q (end): ",
                               game.choices().empty() ? "" : "A number, ",
@@ -140,7 +146,7 @@ std::optional<std::vector<std::string>> typed_words(const page::Play& game, Term
 }
 
 // False if the word was answered, and nothing has happened.
-bool take_word(PlayTable& table, const std::string& word, Terminal& terminal) {
+bool take_word(PlayTable& table, const std::string& word, screen::Terminal& terminal) {
   const page::Play& game = table.game();
   const std::size_t before = game.chosen().size();
   const std::vector<std::string> answer = table.hear(word);
@@ -154,7 +160,7 @@ bool take_word(PlayTable& table, const std::string& word, Terminal& terminal) {
   return now != before;
 }
 
-void play_in_terminal(PlayTable& table, Terminal& terminal) {
+void play_in_terminal(PlayTable& table, screen::Terminal& terminal) {
   constexpr unsigned idle_lines_max = 100;  // of an input that no person types
   const page::Play& game = table.game();
   const auto is_over = [&] { return table.has_ended() || game.film().is_broken; };
@@ -179,7 +185,7 @@ std::vector<std::string> sentences_of(const page::Play& game) {
   return sentences;
 }
 
-void play_in_browser(PlayTable& table, Terminal& terminal) {
+void play_in_browser(PlayTable& table, screen::Terminal& terminal) {
   const auto game_json = [&](std::vector<std::string> said) {
     const auto& mistake = table.game().mistake();
     if (said.empty() && mistake) said.push_back(mistake->text);
@@ -187,8 +193,8 @@ void play_in_browser(PlayTable& table, Terminal& terminal) {
     const std::string next =
         fmt::format("Move {}: what happens next?", table.game().chosen().size() + 1);
     return fmt::format(R"({{"head":{},"said":{},"choices":{},"has_ended":{}}})",
-                       json_quoted(goes_on ? next : table.outcome()), texts_json(said),
-                       texts_json(sentences_of(table.game())), table.has_ended());
+                       json_quoted(goes_on ? next : table.outcome()), story::texts_json(said),
+                       story::texts_json(sentences_of(table.game())), table.has_ended());
   };
   page::serve({.page = [&] { return page::html_of(table.album(), game_json({})); },
                .post =
@@ -209,30 +215,31 @@ std::string play_json(const PlayTable& table) {
       R"({{"problem":{},"exploration":{},"implementation":{},"par":{},"chosen":[{}],"steps":{},)"
       R"("broken":{},"mistake":{},"choices":{},"replay":{}}})",
       json_quoted(table.setting().problem.name), json_quoted(table.search().name),
-      json_quoted(table.setting().cast.word()),
+      json_quoted(table.setting().implementation.word()),
       game.par() == 0 ? "null" : std::to_string(game.par()), fmt::join(game.chosen(), ","),
-      json_array(game.steps()), game.film().is_broken ? json_quoted(game.film().point) : "null",
-      game.mistake() ? json_quoted(game.mistake()->text) : "null", texts_json(sentences_of(game)),
-      json_quoted(table.command()));
+      story::json_array(game.steps()),
+      game.film().is_broken ? json_quoted(game.film().point) : "null",
+      game.mistake() ? json_quoted(game.mistake()->text) : "null",
+      story::texts_json(sentences_of(game)), json_quoted(table.command()));
 }
 
-int play_at(PlayTable& table, const PlayOptions& options, Terminal& terminal) {
+int play_at(PlayTable& table, const PlayOptions& options, screen::Terminal& terminal) {
   table.choose_all(options.choices);
   if (options.json) {
     terminal.line(play_json(table));
   } else if (!options.pictures.are_printed()) {
     options.web ? play_in_browser(table, terminal) : play_in_terminal(table, terminal);
     terminal.line();
-    terminal.paragraph(terminal.styled(Style::strong, table.outcome()));
+    terminal.paragraph(terminal.styled(screen::Style::strong, table.outcome()));
     if (const auto& mistake = table.game().mistake()) terminal.paragraph(printable(mistake->text));
-    print_command("Replay: ", table.command(), terminal);
+    story::print_command("Replay: ", table.command(), terminal);
   }
   if (!options.save.empty()) {
-    save_way(options.save, {.problem = std::string(table.setting().problem.name),
-                            .exploration = table.setting().search,
-                            .opening = table.search().opening_text(),
-                            .implementation = table.setting().cast.word(),
-                            .steps = table.game().steps()});
+    search::save_way(options.save, {.problem = std::string(table.setting().problem.name),
+                                    .exploration = table.setting().search,
+                                    .opening = table.search().opening_text(),
+                                    .implementation = table.setting().implementation.word(),
+                                    .steps = table.game().steps()});
   }
   if (options.pictures.are_wanted()) options.pictures.draw(table.album(), terminal);
   return table.game().film().is_broken ? exit_violation : exit_fine;
@@ -240,7 +247,7 @@ int play_at(PlayTable& table, const PlayOptions& options, Terminal& terminal) {
 
 }  // namespace
 
-int play(const Problem& problem, const PlayOptions& options, Terminal& terminal) {
+int play(const problem::Problem& problem, const PlayOptions& options, screen::Terminal& terminal) {
   check_playable(problem);
   if (options.list) return list_games(problem, options.json, terminal);
   if (options.web && (options.json || options.pictures.are_printed())) {
@@ -249,19 +256,20 @@ int play(const Problem& problem, const PlayOptions& options, Terminal& terminal)
   if (options.any_fault && !options.save.empty()) {
     throw UsageError("--save: keeps a way within the bounds of its search; leave out --any-fault");
   }
-  check_file_name("--save", options.save, "way.json");
-  const Pictures& pictures = options.pictures;
-  check_files_differ(
+  screen::check_file_name("--save", options.save, "way.json");
+  const page::Pictures& pictures = options.pictures;
+  screen::check_files_differ(
       {{"--save", options.save}, {"--html", pictures.html}, {"--svg", pictures.svg}});
-  if (!options.save.empty()) (void)Terminal("--save", options.save);  // before the game
+  if (!options.save.empty()) (void)screen::Terminal("--save", options.save);  // before the game
   try {
     PlayTable table(setting_of(problem, options));
     return play_at(table, options, terminal);
   } catch (const NodeFailure& error) {
     terminal.finish();
     const check::RunFailure failure = check::failure_of(error);
-    if (!options.json) print_failure(failure, terminal);
-    if (options.json) terminal.line(fmt::format(R"({{"failure":{}}})", failure_json(failure)));
+    if (!options.json) story::print_failure(failure, terminal);
+    if (options.json)
+      terminal.line(fmt::format(R"({{"failure":{}}})", story::failure_json(failure)));
     return exit_violation;
   }
 }

@@ -1,8 +1,9 @@
 // `dsys PROBLEM play`: the learner is the network.
 #pragma once
 
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 #include "common/visualizer/diagrams.hpp"
-#include "apps/dsys/verbs.hpp"
 
 #include <string>
 
@@ -18,9 +19,9 @@ struct PlayOptions {
   bool list = false;
   bool web = false;
   bool json = false;
-  Pictures pictures;
+  page::Pictures pictures;
 };
 
-int play(const Problem& problem, const PlayOptions& options, Terminal& terminal);
+int play(const problem::Problem& problem, const PlayOptions& options, screen::Terminal& terminal);
 
 }  // namespace dsys::cli

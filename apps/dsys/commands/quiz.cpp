@@ -1,24 +1,26 @@
 // The quiz: one question at a time from a person or a pipe, or given answers judged at once.
 #include "common/study/quiz.hpp"
-
-#include "common/formats/json.hpp"
-#include "common/study/progress_tracking.hpp"
-#include "common/narration/run_report.hpp"
-#include "apps/dsys/verbs.hpp"
+#include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/planned_problem.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/random.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/os/signals.hpp"
 #include "common/os/text_file.hpp"
+#include "common/problem/problem.hpp"
+#include "common/study/progress_tracking.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cmath>
 #include <csignal>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <iostream>
@@ -32,11 +34,13 @@
 #include <variant>
 #include <vector>
 
+#include <unistd.h>
+
 namespace dsys::cli {
 namespace {
 
 struct Card {
-  const Problem* problem = nullptr;
+  const problem::Problem* problem = nullptr;
   study::Question question;
   std::string name;  // as --answers calls it: "1", in the mixed quiz "raft.1"
 };
@@ -64,13 +68,13 @@ std::optional<Judged> judged_by_words(const Card& card, std::string_view words) 
 }
 
 struct ProblemScore {
-  const Problem* problem = nullptr;
+  const problem::Problem* problem = nullptr;
   study::Score score;
 };
 
 // --- The questions ---
 
-void add_cards(Deck& deck, const Problem& problem) {
+void add_cards(Deck& deck, const problem::Problem& problem) {
   const std::string file = fmt::format("quiz.json of {}", problem.name);
   const std::string_view text = text_of(problem.files, "harness/quiz.json");
   if (text.empty()) return;
@@ -91,11 +95,12 @@ std::vector<const Card*> in_order(const Deck& deck) {
 
 // What was wrong comes first, what was right of late comes last.
 void put_by_turn(std::vector<const Card*>& cards) {
-  const study::Progress all = known_progress();
+  const study::Progress all = study::known_progress();
   const auto turn = [&](const Card* card) {
     const auto known = all.find(card->problem->name);
-    return known == all.end() ? study::Turn::is_new
-                              : study::turn_of(known->second, card->question.number, today());
+    return known == all.end()
+               ? study::Turn::is_new
+               : study::turn_of(known->second, card->question.number, study::today());
   };
   std::stable_sort(cards.begin(), cards.end(),
                    [&](const Card* left, const Card* right) { return turn(left) < turn(right); });
@@ -103,7 +108,7 @@ void put_by_turn(std::vector<const Card*>& cards) {
 
 std::vector<const Card*> drawn(const Deck& deck, const QuizOptions& options) {
   std::vector<const Card*> cards = in_order(deck);
-  Random random(options.seed.value_or(static_cast<std::uint64_t>(today())));
+  Random random(options.seed.value_or(static_cast<std::uint64_t>(study::today())));
   for (std::size_t left = cards.size(); left > 1; --left) {
     std::swap(cards[left - 1], cards[random.below(left)]);
   }
@@ -121,33 +126,34 @@ std::string title_of(const Deck& deck, const Card& card) {
   return deck.is_mixed ? fmt::format("{}, {}", card.problem->name, number) : number;
 }
 
-void print_question(const study::Question& question, Terminal& terminal) {
+void print_question(const study::Question& question, screen::Terminal& terminal) {
   terminal.paragraph(question.text, 2);
   if (question.is_choice()) terminal.line();
   for (const study::Choice& one : question.choices) {
     const std::string letter(1, one.letter);
-    terminal.labelled(fmt::format("    {}  ", terminal.styled(Style::strong, letter)), one.text);
+    terminal.labelled(fmt::format("    {}  ", terminal.styled(screen::Style::strong, letter)),
+                      one.text);
   }
 }
 
-void print_judgement(const Judged& judged, Terminal& terminal) {
+void print_judgement(const Judged& judged, screen::Terminal& terminal) {
   const study::Question& question = judged.card->question;
   terminal.line();
-  terminal.line(
-      judged.right
-          ? terminal.styled(Style::good, "  Right.")
-          : (judged.given ? terminal.styled(Style::bad, "  Wrong.") : "  Good that you say so.") +
-                fmt::format(" The answer is {}.", study::to_string(question.answer)));
+  terminal.line(judged.right
+                    ? terminal.styled(screen::Style::good, "  Right.")
+                    : (judged.given ? terminal.styled(screen::Style::bad, "  Wrong.")
+                                    : "  Good that you say so.") +
+                          fmt::format(" The answer is {}.", study::to_string(question.answer)));
   terminal.paragraph(question.explanation, 2);
-  terminal.labelled(terminal.styled(Style::faint, "  Source: "), question.source);
+  terminal.labelled(terminal.styled(screen::Style::faint, "  Source: "), question.source);
   terminal.line();
 }
 
-int list_questions(const Deck& deck, Terminal& terminal) {
-  terminal.line(terminal.styled(Style::strong, deck.title));
+int list_questions(const Deck& deck, screen::Terminal& terminal) {
+  terminal.line(terminal.styled(screen::Style::strong, deck.title));
   for (const Card& card : deck.cards) {
     terminal.line();
-    terminal.line(terminal.styled(Style::strong, title_of(deck, card)));
+    terminal.line(terminal.styled(screen::Style::strong, title_of(deck, card)));
     print_question(card.question, terminal);
   }
   terminal.line();
@@ -180,7 +186,7 @@ std::uint64_t right_of(const std::vector<Judged>& judged) {
       std::count_if(judged.begin(), judged.end(), [](const Judged& one) { return one.right; }));
 }
 
-void print_score(const std::vector<ProblemScore>& scores, Terminal& terminal) {
+void print_score(const std::vector<ProblemScore>& scores, screen::Terminal& terminal) {
   study::Score sum;
   std::vector<std::string> parts;
   for (const auto& [problem, score] : scores) {
@@ -188,11 +194,11 @@ void print_score(const std::vector<ProblemScore>& scores, Terminal& terminal) {
     parts.push_back(fmt::format("{} {} of {}", problem->name, score.points, score.of));
   }
   const std::string whole =
-      terminal.styled(Style::strong, fmt::format("Score: {} of {}", sum.points, sum.of));
+      terminal.styled(screen::Style::strong, fmt::format("Score: {} of {}", sum.points, sum.of));
   terminal.line(parts.size() > 1 ? fmt::format("{} ({})", whole, fmt::join(parts, ", ")) : whole);
 }
 
-void print_reading(std::vector<Judged> judged, Terminal& terminal) {
+void print_reading(std::vector<Judged> judged, screen::Terminal& terminal) {
   std::sort(judged.begin(), judged.end(), [](const Judged& left, const Judged& right) {
     return std::less<>{}(left.card, right.card);  // all in one deck: in the order of the file
   });
@@ -244,13 +250,13 @@ OrderedJson json_of(const Deck& deck, const std::vector<Judged>& judged) {
 
 // At once, so that no answer is lost however the quiz ends.
 void note_answers(std::span<const Judged> judged) {
-  std::set<const Problem*> problems;
+  std::set<const problem::Problem*> problems;
   for (const Judged& one : judged) problems.insert(one.card->problem);
-  for (const Problem* const problem : problems) {
-    note_progress(problem->name, [&](study::ProblemProgress& progress) {
+  for (const problem::Problem* const problem : problems) {
+    study::note_progress(problem->name, [&](study::ProblemProgress& progress) {
       for (const Judged& one : judged) {
         if (one.card->problem != problem) continue;
-        study::note_answer(progress, one.card->question.number, one.right, today());
+        study::note_answer(progress, one.card->question.number, one.right, study::today());
       }
     });
   }
@@ -258,7 +264,7 @@ void note_answers(std::span<const Judged> judged) {
 
 // Every quiz ends here, however it was answered.
 int finish_quiz(const Deck& deck, const std::vector<Judged>& judged, const QuizOptions& options,
-                Terminal& terminal) {
+                screen::Terminal& terminal) {
   const std::vector<ProblemScore> scores = scores_of(judged);
   if (options.json) {
     terminal.line(json_of(deck, judged).dump());
@@ -318,12 +324,12 @@ std::vector<Judged> judge_given(const Deck& deck, const std::string& words) {
                                in_quotes(answers.begin()->first), question_range(deck)));
 }
 
-int judge_answers(const Deck& deck, const QuizOptions& options, Terminal& terminal) {
+int judge_answers(const Deck& deck, const QuizOptions& options, screen::Terminal& terminal) {
   const std::vector<Judged> judged = judge_given(deck, *options.answers);
   note_answers(judged);
   if (options.json) return finish_quiz(deck, judged, options, terminal);
   for (const Judged& one : judged) {
-    terminal.line(terminal.styled(Style::strong, title_of(deck, *one.card)));
+    terminal.line(terminal.styled(screen::Style::strong, title_of(deck, *one.card)));
     print_question(one.card->question, terminal);
     terminal.line();
     terminal.line(fmt::format("  Your answer: {}", one.given ? study::to_string(*one.given) : "?"));
@@ -336,7 +342,7 @@ int judge_answers(const Deck& deck, const QuizOptions& options, Terminal& termin
 
 // One line of standard input, without blanks around it; none: the input has ended. What does not
 // come from a keyboard is not on the screen yet.
-std::optional<std::string> typed_line(Terminal& terminal) {
+std::optional<std::string> typed_line(screen::Terminal& terminal) {
   constexpr std::size_t length_max = 1000;
   const screen::EndsRead interrupt(SIGINT);
   std::string line;
@@ -354,7 +360,7 @@ std::optional<std::string> typed_line(Terminal& terminal) {
 
 // Asks until an answer can be one. None: the quiz is over. A pipe that never has an answer is
 // refused, since it may never end.
-std::optional<Judged> ask(const Card& card, Terminal& terminal) {
+std::optional<Judged> ask(const Card& card, screen::Terminal& terminal) {
   const study::Question& question = card.question;
   constexpr unsigned tries_max = 100;
   for (unsigned tries = 0; tries < tries_max || isatty(STDIN_FILENO) != 0; ++tries) {
@@ -373,13 +379,13 @@ std::optional<Judged> ask(const Card& card, Terminal& terminal) {
                                question.number, tries_max, study::wanted_answer(question)));
 }
 
-int ask_questions(const Deck& deck, const QuizOptions& options, Terminal& terminal) {
+int ask_questions(const Deck& deck, const QuizOptions& options, screen::Terminal& terminal) {
   const std::vector<const Card*> cards = drawn(deck, options);
-  terminal.line(terminal.styled(Style::strong, deck.title));
+  terminal.line(terminal.styled(screen::Style::strong, deck.title));
   const std::string order =
-      options.seed
-          ? fmt::format("in the order of seed {}", *options.seed)
-          : fmt::format("those that you had wrong first, then in today's order (seed {})", today());
+      options.seed ? fmt::format("in the order of seed {}", *options.seed)
+                   : fmt::format("those that you had wrong first, then in today's order (seed {})",
+                                 study::today());
   terminal.paragraph(fmt::format(
       "{}, {}. Answer with a letter or a number, or with ? if you do not know; q ends the quiz.",
       counted(cards.size(), "question"), order));
@@ -387,8 +393,9 @@ int ask_questions(const Deck& deck, const QuizOptions& options, Terminal& termin
   std::vector<Judged> judged;
   for (const Card* const card : cards) {
     const std::string place = fmt::format("{} of {}", judged.size() + 1, cards.size());
-    terminal.line(terminal.styled(Style::strong, place) +
-                  terminal.styled(Style::faint, fmt::format("  {}", title_of(deck, *card))));
+    terminal.line(
+        terminal.styled(screen::Style::strong, place) +
+        terminal.styled(screen::Style::faint, fmt::format("  {}", title_of(deck, *card))));
     print_question(card->question, terminal);
     terminal.line();
     const auto given = ask(*card, terminal);
@@ -417,7 +424,7 @@ void check_options(const QuizOptions& options) {
   }
 }
 
-int run_quiz(const Deck& deck, const QuizOptions& options, Terminal& terminal) {
+int run_quiz(const Deck& deck, const QuizOptions& options, screen::Terminal& terminal) {
   check_options(options);
   if (options.list) return list_questions(deck, terminal);
   if (options.answers) return judge_answers(deck, options, terminal);
@@ -426,7 +433,7 @@ int run_quiz(const Deck& deck, const QuizOptions& options, Terminal& terminal) {
 
 }  // namespace
 
-int quiz(const Problem& problem, const QuizOptions& options, Terminal& terminal) {
+int quiz(const problem::Problem& problem, const QuizOptions& options, screen::Terminal& terminal) {
   const std::string name(problem.name);
   Deck deck{.title = fmt::format("{}: quiz", problem.title), .words = name + " quiz", .name = name};
   add_cards(deck, problem);
@@ -435,7 +442,7 @@ int quiz(const Problem& problem, const QuizOptions& options, Terminal& terminal)
 }
 
 int mixed_quiz(std::span<const PlannedProblem> problems, const QuizOptions& options,
-               Terminal& terminal) {
+               screen::Terminal& terminal) {
   Deck deck{.title = "Quiz over all problems", .words = "quiz", .name = "all", .is_mixed = true};
   for (const PlannedProblem& one : problems) {
     if (one.problem != nullptr) add_cards(deck, one.problem());

@@ -1,12 +1,15 @@
 #include "apps/dsys/commands/read.hpp"
 
-#include "common/study/progress_tracking.hpp"
-#include "apps/dsys/verbs.hpp"
+#include "apps/dsys/commands/commands.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
-#include "common/terminal/pager.hpp"
+#include "common/problem/problem.hpp"
+#include "common/study/progress_tracking.hpp"
 #include "common/terminal/markdown.hpp"
 #include "common/terminal/markdown_sections.hpp"
+#include "common/terminal/pager.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
@@ -22,7 +25,7 @@ namespace {
 
 std::span<const study::Section> section_named(std::string_view name,
                                               std::span<const study::Section> sections,
-                                              const Problem& problem) {
+                                              const problem::Problem& problem) {
   const std::string wanted = in_small_letters(name);
   const auto found =
       std::find_if(sections.begin(), sections.end(), [&](const study::Section& section) {
@@ -38,27 +41,27 @@ std::span<const study::Section> section_named(std::string_view name,
                   in_quotes(name), problem.name, heads));
 }
 
-Style style_of(study::TextStyle style) {
+screen::Style style_of(study::TextStyle style) {
   switch (style) {
     case study::TextStyle::plain:
-      return Style::plain;
+      return screen::Style::plain;
     case study::TextStyle::title:
     case study::TextStyle::head:
     case study::TextStyle::strong:
-      return Style::strong;
+      return screen::Style::strong;
     case study::TextStyle::emphasis:
-      return Style::emphasis;
+      return screen::Style::emphasis;
     case study::TextStyle::code:
-      return Style::node;
+      return screen::Style::node;
     case study::TextStyle::link:
-      return Style::link;
+      return screen::Style::link;
     case study::TextStyle::faint:
-      return Style::faint;
+      return screen::Style::faint;
   }
-  return Style::plain;
+  return screen::Style::plain;
 }
 
-std::string rendered(std::string_view text, bool plain, const Terminal& terminal) {
+std::string rendered(std::string_view text, bool plain, const screen::Terminal& terminal) {
   study::MarkdownOptions options{.width = terminal.width()};
   if (!plain) options.box_characters = terminal.unicode();
   if (!plain && terminal.colour()) {
@@ -73,7 +76,7 @@ std::string rendered(std::string_view text, bool plain, const Terminal& terminal
 
 }  // namespace
 
-double show_markdown(std::string_view markdown, bool plain, Terminal& terminal) {
+double show_markdown(std::string_view markdown, bool plain, screen::Terminal& terminal) {
   const std::string text = rendered(markdown, plain, terminal);
   const auto lines = static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n'));
   const bool is_long = terminal.height() && lines >= *terminal.height();
@@ -85,7 +88,8 @@ double show_markdown(std::string_view markdown, bool plain, Terminal& terminal) 
   return 1;
 }
 
-int read_study_text(const Problem& problem, const ReadOptions& options, Terminal& terminal) {
+int read_study_text(const problem::Problem& problem, const ReadOptions& options,
+                    screen::Terminal& terminal) {
   const std::vector<study::Section> sections = study::sections_of(problem.reading);
   if (options.list) {
     for (const study::Section& section : sections) terminal.line(section.head);
@@ -99,7 +103,7 @@ int read_study_text(const Problem& problem, const ReadOptions& options, Terminal
   // A whole reading that goes through a pipe is copied, perhaps, and not read.
   if (is_whole && !terminal.height()) return exit_fine;
   const auto read = static_cast<std::size_t>(share * static_cast<double>(text.size()));
-  note_progress(problem.name, [&](study::ProblemProgress& progress) {
+  study::note_progress(problem.name, [&](study::ProblemProgress& progress) {
     for (const study::Section& section : shown) {
       const auto end =
           static_cast<std::size_t>(section.text.data() + section.text.size() - text.data());

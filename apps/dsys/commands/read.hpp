@@ -1,7 +1,7 @@
 // A text of Markdown on the screen.
 #pragma once
 
-#include "apps/dsys/names.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <string_view>
 
@@ -9,6 +9,6 @@ namespace dsys::cli {
 
 // A long one goes through the pager, unless it is to be plain. Gives about how far it was read,
 // from 0 to 1.
-double show_markdown(std::string_view markdown, bool plain, Terminal& terminal);
+double show_markdown(std::string_view markdown, bool plain, screen::Terminal& terminal);
 
 }  // namespace dsys::cli

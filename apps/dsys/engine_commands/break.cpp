@@ -1,9 +1,15 @@
-#include "common/study/progress_tracking.hpp"
+#include "apps/dsys/commands/break.hpp"
+#include "apps/dsys/engine_commands/engine_commands.hpp"
+#include "apps/dsys/engine_commands/run_printer.hpp"
+#include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
+#include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/narration/verdict_printer.hpp"
-#include "common/core/error.hpp"
-#include "apps/dsys/engine_commands/run_printer.hpp"
-#include "apps/dsys/engine_commands/engine_commands.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/study/progress_tracking.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
@@ -29,23 +35,23 @@ std::string real_flaws_json(const Offer& offer) {
         json_quoted(exposure.property), json_quoted(exposure.scenario), exposure.seed));
   }
   return fmt::format(R"({{"problem":{},{}"flaws":{}}})", json_quoted(offer.problem.name),
-                     engine_member(offer), cli::json_array(rows));
+                     engine_member(offer), story::json_array(rows));
 }
 
-void print_real_flaws(const Offer& offer, cli::Terminal& terminal) {
+void print_real_flaws(const Offer& offer, screen::Terminal& terminal) {
   const auto& flaws = offer.engine.flaws;
   terminal.paragraph(terminal.styled(
-      cli::Style::strong, fmt::format("{}: {} of {} flaws break on {}.", offer.problem.title,
-                                      flaws.size(), offer.problem.flaws.size(), offer.text())));
+      screen::Style::strong, fmt::format("{}: {} of {} flaws break on {}.", offer.problem.title,
+                                         flaws.size(), offer.problem.flaws.size(), offer.text())));
   terminal.line();
   for (const auto& [id, exposure] : flaws) {
     terminal.line(fmt::format(
-        "  {}  {}", terminal.styled(cli::Style::strong, id),
-        terminal.styled(cli::Style::faint, fmt::format("breaks {}", exposure.property))));
+        "  {}  {}", terminal.styled(screen::Style::strong, id),
+        terminal.styled(screen::Style::faint, fmt::format("breaks {}", exposure.property))));
     terminal.paragraph(find_flaw(offer.problem, id)->story, 6);
   }
   terminal.line();
-  cli::print_command(
+  story::print_command(
       "Run one: ",
       fmt::format("dsys {} break {} {}", offer.problem.name, flaws.at(0).id, offer.words()),
       terminal);
@@ -77,7 +83,7 @@ struct Comparison {
   const Offer& offer;
   const check::Flaw& flaw;
   const check::Exposure& exposure;
-  cli::Terminal& terminal;
+  screen::Terminal& terminal;
 
   problem::RunRequest of_flaw(trace::Detail record = trace::Detail::nothing) const {
     return {.scenario = std::string(exposure.scenario),
@@ -105,15 +111,15 @@ struct Comparison {
     terminal.line(fmt::format(
         R"({{"flaw":{},"story":{},"scenario":{},"seed":{},{}"verdict":{},"reference":{},"trace":{}}})",
         json_quoted(flaw.id), json_quoted(flaw.story), json_quoted(exposure.scenario),
-        exposure.seed, engine_member(offer), cli::verdict_json(verdict),
-        cli::verdict_json(reference.verdicts.at(0)), cli::trace_json(flawed.entries)));
+        exposure.seed, engine_member(offer), story::verdict_json(verdict),
+        story::verdict_json(reference.verdicts.at(0)), story::trace_json(flawed.entries)));
     return verdict.is_broken();
   }
 
-  bool breaks_on_screen(cli::TraceForm form, cli::VerdictForm verdicts) const {
+  bool breaks_on_screen(story::TraceForm form, story::VerdictForm verdicts) const {
     const auto headed = [&](std::string_view head) {
       return Telling{.form = form, .print_head = [this, head](const Opening& /*opening*/) {
-                       terminal.line(terminal.styled(cli::Style::strong, head));
+                       terminal.line(terminal.styled(screen::Style::strong, head));
                      }};
     };
     const Telling first{.form = form,
@@ -124,7 +130,7 @@ struct Comparison {
                         terminal);
     }
     if (!flawed.any_broken()) {
-      if (flawed.failure) cli::print_failure(*flawed.failure, terminal);
+      if (flawed.failure) story::print_failure(*flawed.failure, terminal);
       terminal.paragraph(
           fmt::format("It got away {} times, as it may for years in production. The simulator "
                       "makes the moment:",
@@ -132,20 +138,20 @@ struct Comparison {
       terminal.line(fmt::format("  dsys {} break {}", offer.problem.name, flaw.id));
       return false;
     }
-    cli::print_broken(flawed.verdicts[0], terminal);
+    story::print_broken(flawed.verdicts[0], terminal);
     terminal.line();
     terminal.flush();
     const Telling last = headed("The reference under the same schedule");
-    cli::tell_verdicts(offer.problem,
-                       tell_run(offer, of_reference(flawed.verdicts[0]), last, terminal), verdicts,
-                       terminal);
+    story::tell_verdicts(offer.problem,
+                         tell_run(offer, of_reference(flawed.verdicts[0]), last, terminal),
+                         verdicts, terminal);
     return true;
   }
 
   void print_head(const Opening& opening) const {
     const sim::Scenario& scenario = *find_scenario(offer.problem, exposure.scenario);
     terminal.paragraph(
-        terminal.styled(cli::Style::strong, fmt::format("{}, on {}", flaw.id, offer.text())));
+        terminal.styled(screen::Style::strong, fmt::format("{}, on {}", flaw.id, offer.text())));
     terminal.paragraph(flaw.story);
     terminal.paragraph(fmt::format("Schedule: scenario {} ({}), in real time: {}", scenario.name,
                                    scenario.id, scenario.title));
@@ -155,21 +161,21 @@ struct Comparison {
 
 }  // namespace
 
-int break_flaw(const Offer& offer, const cli::BreakOptions& options, cli::Terminal& terminal) {
+int break_flaw(const Offer& offer, const cli::BreakOptions& options, screen::Terminal& terminal) {
   if (options.flaw.empty()) {
     options.json ? terminal.line(real_flaws_json(offer)) : print_real_flaws(offer, terminal);
-    return cli::exit_fine;
+    return exit_fine;
   }
-  const check::Flaw& flaw = cli::flaw_named(offer.problem, options.flaw);
+  const check::Flaw& flaw = problem::flaw_named(offer.problem, options.flaw);
   const Comparison comparison{offer, flaw, real_exposure(offer, flaw, options.property), terminal};
   const bool breaks = options.json
                           ? comparison.breaks_in_document()
                           : comparison.breaks_on_screen(
-                                options.form.value_or(cli::TraceForm::story), options.verdicts);
-  cli::note_progress(offer.problem.name, [&](study::ProblemProgress& progress) {
+                                options.form.value_or(story::TraceForm::story), options.verdicts);
+  study::note_progress(offer.problem.name, [&](study::ProblemProgress& progress) {
     progress.flaws_seen.emplace(flaw.id);
   });
-  return breaks ? cli::exit_violation : cli::exit_fine;
+  return breaks ? exit_violation : exit_fine;
 }
 
 }  // namespace dsys::live

@@ -1,7 +1,11 @@
 #include "apps/dsys/engine_commands/engine_commands.hpp"
 
-#include "common/narration/run_report.hpp"
+#include "apps/dsys/commands/break.hpp"
+#include "apps/dsys/commands/demo.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/engines/catalog.hpp"
+#include "common/engines/engine_options.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <algorithm>
 #include <csignal>
@@ -14,15 +18,15 @@ int status_of(const std::function<int()>& verb) {
   try {
     return verb();
   } catch (const net::Failure& failure) {
-    cli::complain(failure.what());
-    return cli::exit_not_judged;
+    screen::complain(failure.what());
+    return exit_not_judged;
   } catch (const net::Interrupted& interrupted) {
-    if (interrupted.signal == SIGPIPE) return cli::exit_fine;
-    cli::complain("interrupted: what this run had started and stored is gone");
+    if (interrupted.signal == SIGPIPE) return exit_fine;
+    screen::complain("interrupted: what this run had started and stored is gone");
     // So a shell knows that its loop is to end, too.
     (void)std::signal(interrupted.signal, SIG_DFL);
     (void)std::raise(interrupted.signal);
-    return cli::exit_not_judged;
+    return exit_not_judged;
   }
 }
 
@@ -34,18 +38,18 @@ bool Verbs::has_scenario(std::string_view word) const {
          });
 }
 
-int Verbs::demo(const cli::EngineOptions& on, cli::DemoOptions options,
-                cli::Terminal& terminal) const {
+int Verbs::demo(const EngineOptions& on, cli::DemoOptions options,
+                screen::Terminal& terminal) const {
   const Offer offer(engine_(), on, options.scenario);
   return status_of([&] { return live::demo(offer, std::move(options), terminal); });
 }
 
-int Verbs::break_flaw(const cli::EngineOptions& on, const cli::BreakOptions& options,
-                      cli::Terminal& terminal) const {
+int Verbs::break_flaw(const EngineOptions& on, const cli::BreakOptions& options,
+                      screen::Terminal& terminal) const {
   return status_of([&] { return live::break_flaw(Offer(engine_(), on), options, terminal); });
 }
 
-int Verbs::list(const cli::EngineOptions& on, bool json, cli::Terminal& terminal) const {
+int Verbs::list(const EngineOptions& on, bool json, screen::Terminal& terminal) const {
   return live::list(Offer(engine_(), on), json, terminal);
 }
 

@@ -1,7 +1,11 @@
 // The verbs on a real system, written once for every problem that has an engine.
 #pragma once
 
-#include "apps/dsys/verbs.hpp"
+#include "apps/dsys/commands/break.hpp"
+#include "apps/dsys/commands/demo.hpp"
+#include "apps/dsys/live_verbs.hpp"
+#include "common/engines/engine_options.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <functional>
 #include <string_view>
@@ -12,10 +16,10 @@ struct Engine;
 class Offer;
 
 // Each in a file of its name.
-int demo(const Offer& offer, cli::DemoOptions options, cli::Terminal& terminal);
-int break_flaw(const Offer& offer, const cli::BreakOptions& options, cli::Terminal& terminal);
-int list(const Offer& offer, bool json, cli::Terminal& terminal);
-int doctor(bool json, cli::Terminal& terminal);
+int demo(const Offer& offer, cli::DemoOptions options, screen::Terminal& terminal);
+int break_flaw(const Offer& offer, const cli::BreakOptions& options, screen::Terminal& terminal);
+int list(const Offer& offer, bool json, screen::Terminal& terminal);
+int doctor(bool json, screen::Terminal& terminal);
 
 // Calls a verb. What ends it early, a failure of the system or a signal, is said in one line.
 int status_of(const std::function<int()>& verb);
@@ -26,11 +30,11 @@ class Verbs final : public cli::LiveVerbs {
   explicit Verbs(const Engine& (*engine)()) : engine_(engine) {}
 
   bool has_scenario(std::string_view word) const override;
-  int demo(const cli::EngineOptions& on, cli::DemoOptions options,
-           cli::Terminal& terminal) const override;
-  int break_flaw(const cli::EngineOptions& on, const cli::BreakOptions& options,
-                 cli::Terminal& terminal) const override;
-  int list(const cli::EngineOptions& on, bool json, cli::Terminal& terminal) const override;
+  int demo(const EngineOptions& on, cli::DemoOptions options,
+           screen::Terminal& terminal) const override;
+  int break_flaw(const EngineOptions& on, const cli::BreakOptions& options,
+                 screen::Terminal& terminal) const override;
+  int list(const EngineOptions& on, bool json, screen::Terminal& terminal) const override;
 
  private:
   const Engine& (*engine_)();

@@ -1,6 +1,9 @@
-#include "common/narration/run_report.hpp"
-#include "apps/dsys/engine_commands/run_printer.hpp"
 #include "apps/dsys/engine_commands/engine_commands.hpp"
+#include "apps/dsys/engine_commands/run_printer.hpp"
+#include "common/core/exit_status.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -16,19 +19,19 @@ namespace {
 // Names by the reason for which they are set aside.
 using ByReason = std::map<std::string, std::vector<std::string_view>>;
 
-void print_section(std::string_view head, cli::Terminal& terminal) {
+void print_section(std::string_view head, screen::Terminal& terminal) {
   terminal.line();
-  terminal.line(terminal.styled(cli::Style::strong, head));
+  terminal.line(terminal.styled(screen::Style::strong, head));
 }
 
-void print_set_aside(std::string_view head, const ByReason& all, cli::Terminal& terminal) {
+void print_set_aside(std::string_view head, const ByReason& all, screen::Terminal& terminal) {
   if (!all.empty()) print_section(head, terminal);
   for (const auto& [why, names] : all) {
     terminal.labelled("  - ", fmt::format("{}: {}", fmt::join(names, ", "), why));
   }
 }
 
-void print_scenarios(const Offer& offer, cli::Terminal& terminal) {
+void print_scenarios(const Offer& offer, screen::Terminal& terminal) {
   ByReason aside;
   print_section("Scenarios", terminal);
   for (const sim::Scenario& one : offer.problem.scenarios) {
@@ -41,7 +44,7 @@ void print_scenarios(const Offer& offer, cli::Terminal& terminal) {
   print_set_aside("Not played", aside, terminal);
 }
 
-void print_properties(const Offer& offer, cli::Terminal& terminal) {
+void print_properties(const Offer& offer, screen::Terminal& terminal) {
   ByReason aside;
   std::vector<std::string> judged;
   for (const check::Property& property : offer.problem.properties) {
@@ -66,29 +69,30 @@ std::string offer_json(const Offer& offer) {
                                one.length.count()));
   }
   return fmt::format(R"({{"problem":{},{}"scenarios":{}}})", json_quoted(offer.problem.name),
-                     engine_member(offer), cli::json_array(rows));
+                     engine_member(offer), story::json_array(rows));
 }
 
 }  // namespace
 
-int list(const Offer& offer, bool json, cli::Terminal& terminal) {
+int list(const Offer& offer, bool json, screen::Terminal& terminal) {
   if (json) {
     terminal.line(offer_json(offer));
-    return cli::exit_fine;
+    return exit_fine;
   }
   const std::string_view name = offer.problem.name;
-  terminal.paragraph(terminal.styled(
-      cli::Style::strong, fmt::format("{}: what runs on {}", offer.problem.title, offer.text())));
+  terminal.paragraph(
+      terminal.styled(screen::Style::strong,
+                      fmt::format("{}: what runs on {}", offer.problem.title, offer.text())));
   print_scenarios(offer, terminal);
   print_properties(offer, terminal);
   terminal.line();
-  cli::print_command(
+  story::print_command(
       "Run one: ",
       fmt::format("dsys {} demo {} {}", name, offer.problem.default_scenario, offer.words()),
       terminal);
-  cli::print_command("The flaws that break here: ",
-                     fmt::format("dsys {} break {}", name, offer.words()), terminal);
-  return cli::exit_fine;
+  story::print_command("The flaws that break here: ",
+                       fmt::format("dsys {} break {}", name, offer.words()), terminal);
+  return exit_fine;
 }
 
 }  // namespace dsys::live

@@ -1,7 +1,7 @@
 #include "apps/dsys/engine_commands/live_story.hpp"
 
-#include "common/narration/story_printer.hpp"
 #include "common/core/text.hpp"
+#include "common/narration/story_printer.hpp"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@ constexpr std::size_t long_story = 24;  // lines
 constexpr std::size_t often = 3;
 constexpr std::size_t last_lines = 4;
 
-void Story::tell(const cli::Beat& beat) {
+void Story::tell(const story::Beat& beat) {
   if (beat.entry.kind == EventKind::fault) told_.clear();
   std::string shape = beat.entry.fields;
   std::erase_if(shape, is_digit);
@@ -22,7 +22,7 @@ void Story::tell(const cli::Beat& beat) {
     return;
   }
   tell_held(held_ == 1 ? 1 : 0);
-  cli::print_story({&beat, 1}, 1, lanes_, terminal_);
+  story::print_story({&beat, 1}, 1, lanes_, terminal_);
   ++lines_;
 }
 
@@ -33,10 +33,10 @@ void Story::end() {
 // The last of them in words, the others as a number.
 void Story::tell_held(std::size_t lines) {
   if (held_ > lines) {
-    cli::print_gap(fmt::format("{} more like these", held_ - lines), lanes_, terminal_);
+    story::print_gap(fmt::format("{} more like these", held_ - lines), lanes_, terminal_);
   }
   for (std::size_t i = last_held_.size() - lines; i < last_held_.size(); ++i) {
-    cli::print_story({&last_held_[i], 1}, 1, lanes_, terminal_);
+    story::print_story({&last_held_[i], 1}, 1, lanes_, terminal_);
   }
   held_ = 0;
   last_held_.clear();

@@ -3,6 +3,8 @@
 #pragma once
 
 #include "common/narration/lanes.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <deque>
 #include <map>
@@ -13,10 +15,10 @@ namespace dsys::live {
 
 class Story {
  public:
-  Story(std::optional<cli::Lanes>& lanes, screen::Terminal& terminal)
+  Story(std::optional<story::Lanes>& lanes, screen::Terminal& terminal)
       : lanes_(lanes), terminal_(terminal) {}
 
-  void tell(const cli::Beat& beat);
+  void tell(const story::Beat& beat);
 
   // Its last lines are told, whatever they repeat: a verdict may be about them.
   void end();
@@ -24,12 +26,12 @@ class Story {
  private:
   void tell_held(std::size_t lines);
 
-  std::optional<cli::Lanes>& lanes_;
+  std::optional<story::Lanes>& lanes_;
   screen::Terminal& terminal_;
   std::size_t lines_ = 0;
   std::map<std::string, std::size_t> told_;  // how often, without its numbers
   std::size_t held_ = 0;
-  std::deque<cli::Beat> last_held_;
+  std::deque<story::Beat> last_held_;
 };
 
 }  // namespace dsys::live

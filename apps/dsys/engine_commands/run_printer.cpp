@@ -1,7 +1,12 @@
 #include "apps/dsys/engine_commands/run_printer.hpp"
 
-#include "common/narration/run_report.hpp"
 #include "apps/dsys/engine_commands/live_story.hpp"
+#include "common/narration/lanes.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/progress_bar.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,7 +20,7 @@ namespace {
 
 class Teller final : public Observer {
  public:
-  Teller(const Telling& telling, const std::string& scenario, cli::Terminal& terminal)
+  Teller(const Telling& telling, const std::string& scenario, screen::Terminal& terminal)
       : telling_(telling), terminal_(terminal), story_(lanes_, terminal), bar_(scenario) {}
 
   void show_start(const System& system) {
@@ -26,21 +31,21 @@ class Teller final : public Observer {
     bar_.hide();
     telling_.print_head(opening);
     terminal_.line();
-    lanes_ = cli::Lanes::begin(telling_.lanes, telling_.form, opening.outset.nodes, terminal_);
+    lanes_ = story::Lanes::begin(telling_.lanes, telling_.form, opening.outset.nodes, terminal_);
     terminal_.flush();
   }
 
   void observe(const Event& event) override {
     arrows_.see(event);
-    if (!trace::belongs_to(cli::detail_of(telling_.form), event.kind)) return;
-    const cli::Beat beat{trace::entry_of(event), arrows_.take(event)};
+    if (!trace::belongs_to(story::detail_of(telling_.form), event.kind)) return;
+    const story::Beat beat{trace::entry_of(event), arrows_.take(event)};
     bar_.hide();
-    if (telling_.form == cli::TraceForm::story) {
+    if (telling_.form == story::TraceForm::story) {
       story_.tell(beat);
     } else if (lanes_) {
       lanes_->print(beat);
     } else {
-      cli::print_trace({&beat.entry, 1}, trace::Detail::all, terminal_);
+      story::print_trace({&beat.entry, 1}, trace::Detail::all, terminal_);
     }
     terminal_.flush();
   }
@@ -54,22 +59,22 @@ class Teller final : public Observer {
   void end() {
     bar_.hide();
     story_.end();
-    if (telling_.form != cli::TraceForm::none) terminal_.line();
+    if (telling_.form != story::TraceForm::none) terminal_.line();
   }
 
  private:
   const Telling& telling_;
-  cli::Terminal& terminal_;
-  cli::Arrows arrows_;
-  std::optional<cli::Lanes> lanes_;
+  screen::Terminal& terminal_;
+  story::Arrows arrows_;
+  std::optional<story::Lanes> lanes_;
   Story story_;
-  cli::ProgressBar bar_;
+  screen::ProgressBar bar_;
 };
 
 }  // namespace
 
 check::RunResult tell_run(const Offer& offer, problem::RunRequest request, const Telling& telling,
-                          cli::Terminal& terminal) {
+                          screen::Terminal& terminal) {
   const Duration length =
       request.options.length.value_or(find_scenario(offer.problem, request.scenario)->length);
   Teller teller(telling, request.scenario, terminal);
@@ -82,7 +87,7 @@ check::RunResult tell_run(const Offer& offer, problem::RunRequest request, const
   return result;
 }
 
-void print_who(const Opening& opening, cli::Terminal& terminal) {
+void print_who(const Opening& opening, screen::Terminal& terminal) {
   if (opening.servers.empty()) return terminal.paragraph(opening.who);
   terminal.paragraph(
       fmt::format("{} A crash of {} is a kill -9.", opening.who, fmt::join(opening.servers, ", ")));
@@ -98,8 +103,8 @@ std::string engine_member(const Offer& offer) {
   for (const net::Address& one : offer.setting.endpoints) endpoints.push_back(one.text);
   return fmt::format(R"("engine":{{"name":{},"members":{},"endpoints":{},"not_judged":{}}},)",
                      json_quoted(offer.system.name),
-                     offer.setting.is_own() ? offer.setting.members : 0, cli::texts_json(endpoints),
-                     cli::texts_json(not_judged));
+                     offer.setting.is_own() ? offer.setting.members : 0,
+                     story::texts_json(endpoints), story::texts_json(not_judged));
 }
 
 }  // namespace dsys::live

@@ -2,6 +2,9 @@
 #pragma once
 
 #include "common/engines/run.hpp"
+#include "common/narration/output_form.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <functional>
 #include <string>
@@ -9,16 +12,16 @@
 namespace dsys::live {
 
 struct Telling {
-  cli::TraceForm form = cli::TraceForm::story;  // no JSON
-  cli::LaneChoice lanes = cli::LaneChoice::never;
+  story::TraceForm form = story::TraceForm::story;  // no JSON
+  story::LaneChoice lanes = story::LaneChoice::never;
   std::function<void(const Opening&)> print_head;
 };
 
 check::RunResult tell_run(const Offer& offer, problem::RunRequest request, const Telling& telling,
-                          cli::Terminal& terminal);
+                          screen::Terminal& terminal);
 
 // Who is who, and what faults do to them.
-void print_who(const Opening& opening, cli::Terminal& terminal);
+void print_who(const Opening& opening, screen::Terminal& terminal);
 
 // `"engine":{...},` for a document.
 std::string engine_member(const Offer& offer);

@@ -1,14 +1,19 @@
 #include "apps/dsys/output/check_progress.hpp"
 
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+
 #include <fmt/format.h>
 
+#include <cstddef>
 #include <numeric>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace dsys::cli {
 
-CheckProgress::CheckProgress(std::vector<const Scenario*> scenarios)
+CheckProgress::CheckProgress(std::vector<const sim::Scenario*> scenarios)
     : scenarios_(std::move(scenarios)), weights_(scenarios_.size(), 1.0) {}
 
 bool CheckProgress::is_worth_weighing(const CheckOptions& options) const {
@@ -17,12 +22,15 @@ bool CheckProgress::is_worth_weighing(const CheckOptions& options) const {
          (options.every_fault || options.seeds >= many_seeds);
 }
 
-void CheckProgress::weigh(const Problem& problem, const Cast& cast, const CheckOptions& options) {
+void CheckProgress::weigh(const problem::Problem& problem,
+                          const problem::ImplementationChoice& choice,
+                          const CheckOptions& options) {
   for (std::size_t i = 0; i < scenarios_.size(); ++i) {
-    RunRequest request{.scenario = std::string(scenarios_[i]->name), .options = options.run};
+    problem::RunRequest request{.scenario = std::string(scenarios_[i]->name),
+                                .options = options.run};
     request.options.seed = options.first_seed;
     request.options.finds_places = options.every_fault;  // each place is some runs more
-    cast.play_in(request);
+    choice.play_in(request);
     const check::RunResult result = problem.run(request).result;
     weights_[i] = static_cast<double>((1 + result.events) * (1 + result.places.size()));
   }

@@ -2,7 +2,10 @@
 // another.
 #pragma once
 
-#include "apps/dsys/verbs.hpp"
+#include "apps/dsys/commands/commands.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/progress_bar.hpp"
 
 #include <cstddef>
 #include <vector>
@@ -11,12 +14,13 @@ namespace dsys::cli {
 
 class CheckProgress {
  public:
-  explicit CheckProgress(std::vector<const Scenario*> scenarios);
+  explicit CheckProgress(std::vector<const sim::Scenario*> scenarios);
 
   // Whether somebody looks, and a run more of each scenario is little beside the check itself.
   bool is_worth_weighing(const CheckOptions& options) const;
   // Runs each scenario once to see how much work it is. Without this all count the same.
-  void weigh(const Problem& problem, const Cast& cast, const CheckOptions& options);
+  void weigh(const problem::Problem& problem, const problem::ImplementationChoice& choice,
+             const CheckOptions& options);
 
   // Both take the runs of the present scenario. The share is of all scenarios, from 0 to 1.
   double share(std::size_t done, std::size_t of) const;
@@ -26,10 +30,10 @@ class CheckProgress {
   void finish_scenario();
 
  private:
-  std::vector<const Scenario*> scenarios_;
+  std::vector<const sim::Scenario*> scenarios_;
   std::vector<double> weights_;
   std::size_t present_ = 0;
-  ProgressBar bar_{""};
+  screen::ProgressBar bar_{""};
 };
 
 }  // namespace dsys::cli

@@ -1,37 +1,41 @@
 #include "apps/dsys/output/play_table.hpp"
 
-#include "common/narration/counterexample_printer.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
-#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
+#include "common/core/text.hpp"
+#include "common/formats/statements.hpp"
+#include "common/narration/counterexample_printer.hpp"
+#include "common/os/shell_quoting.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/node_states.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace dsys::cli {
 namespace {
 
 // A flaw that has no search of its own may break in one all the same, if not far from its opening.
-void find_search(const Problem& problem, const Flaw& flaw, Setting& setting) {
+void find_search(const problem::Problem& problem, const check::Flaw& flaw, Setting& setting) {
   constexpr std::uint64_t states_of_a_look = 20'000;
   const bool is_named = !setting.search.empty();
   if (!is_named) setting.search = flaw.exploration;
   const std::string wanted = setting.search;
-  for (const Exploration& one : problem.explorations) {
+  for (const search::Exploration& one : problem.explorations) {
     if (!wanted.empty() && one.name != wanted) continue;
     search::SearchLimits limits;
     if (one.name != flaw.exploration) limits.states = states_of_a_look * (is_named ? 50 : 1);
-    Path way = explored(problem, one, {.flaw = &flaw}, limits).path;
+    problem::Path way = story::explored(problem, one, {.flaw = &flaw}, limits).path;
     if (!way.broken || way.steps.empty()) continue;
     setting.search = one.name;
     setting.shortest = std::move(way.steps);
@@ -49,22 +53,22 @@ void find_search(const Problem& problem, const Flaw& flaw, Setting& setting) {
       problem.name, name));
 }
 
-void allow_any_fault(Exploration& search) {
+void allow_any_fault(search::Exploration& search) {
   constexpr unsigned most = 15;
   search.faults = {most, most, most, most, most};
   for (search::TimerBound& one : search.timers) one = {one.type, most, true};
   search.depth = UINT32_MAX;
 }
 
-ExploreRequest players_of(const Setting& setting) {
-  ExploreRequest request{.exploration = setting.search};
-  setting.cast.play_in(request);
+problem::ExploreRequest players_of(const Setting& setting) {
+  problem::ExploreRequest request{.exploration = setting.search};
+  setting.implementation.play_in(request);
   return request;
 }
 
 }  // namespace
 
-void check_playable(const Problem& problem) {
+void check_playable(const problem::Problem& problem) {
   if (!problem.explorations.empty()) return;
   throw UsageError(fmt::format(
       "play: {0} turns on numbers and time, not on the order of a few messages; `dsys {0} demo "
@@ -72,28 +76,29 @@ void check_playable(const Problem& problem) {
       problem.name));
 }
 
-Setting setting_of(const Problem& problem, const PlayOptions& options) {
+Setting setting_of(const problem::Problem& problem, const PlayOptions& options) {
   Setting setting{.problem = problem,
                   .search = options.search,
-                  .cast = implementation_named(problem, options.implementation)};
-  const std::vector<std::string_view> names = names_of(problem.explorations, &Exploration::name);
+                  .implementation = problem::implementation_named(problem, options.implementation)};
+  const std::vector<std::string_view> names =
+      names_of(problem.explorations, &search::Exploration::name);
   if (!setting.search.empty() && find_exploration(problem, setting.search) == nullptr) {
     throw UsageError(fmt::format("{}: {} has no such search to play; {}", in_quotes(setting.search),
                                  problem.name, right_name(setting.search, names)));
   }
-  std::string players = " --impl " + shell_word(setting.cast.word());
+  std::string players = " --impl " + shell_word(setting.implementation.word());
   if (!options.flaw.empty()) {
-    const Flaw& flaw = flaw_named(problem, options.flaw);
-    setting.cast = {.flaw = &flaw};
+    const check::Flaw& flaw = problem::flaw_named(problem, options.flaw);
+    setting.implementation = {.flaw = &flaw};
     find_search(problem, flaw, setting);
     players = fmt::format(" --break {}", flaw.name());
   } else if (options.implementation == "reference") {
     players.clear();
   }
-  if (setting.search.empty() && setting.cast.flaw != nullptr)
-    setting.search = setting.cast.flaw->exploration;
+  if (setting.search.empty() && setting.implementation.flaw != nullptr)
+    setting.search = setting.implementation.flaw->exploration;
   if (setting.search.empty()) setting.search = names[0];
-  for (Exploration& one : setting.problem.explorations) {
+  for (search::Exploration& one : setting.problem.explorations) {
     one.symmetric.clear();
     if (options.any_fault) allow_any_fault(one);
   }
@@ -103,7 +108,8 @@ Setting setting_of(const Problem& problem, const PlayOptions& options) {
 
 PlayTable::PlayTable(Setting setting)
     : setting_(std::move(setting)),
-      game_(setting_.problem, players_of(setting_), tab_name(setting_.cast), setting_.shortest) {}
+      game_(setting_.problem, players_of(setting_), page::tab_name(setting_.implementation),
+            setting_.shortest) {}
 
 bool PlayTable::choose(const std::string& word) {
   std::size_t number = 0;
@@ -148,10 +154,10 @@ void PlayTable::choose_all(const std::string& numbers) {
 std::string PlayTable::task() const {
   if (game_.par() == 0) {
     return fmt::format("You are the network, and {} plays the nodes. Can you break a guarantee?",
-                       setting_.cast.text());
+                       setting_.implementation.text());
   }
   return fmt::format("{} You are the network: find the way in which this breaks. Par is {}.",
-                     setting_.cast.flaw->story, counted(game_.par(), "move"));
+                     setting_.implementation.flaw->story, counted(game_.par(), "move"));
 }
 
 std::string PlayTable::outcome() const {
@@ -172,16 +178,16 @@ std::string PlayTable::command() const {
 }
 
 page::Album PlayTable::album() const {
-  const Flaw* const flaw = setting_.cast.flaw;
+  const check::Flaw* const flaw = setting_.implementation.flaw;
   page::Sight sight{
       .title =
           fmt::format("{}: {}", setting_.problem.title, flaw != nullptr ? flaw->id : search().name),
       .about = fmt::format("{} The opening: {}. {}", task(), search().title, how_it_is_judged),
       .command = command(),
       .films = {game_.film()}};
-  if (setting_.cast.word() != "reference") {
+  if (setting_.implementation.word() != "reference") {
     sight.films = page::films_of_way(setting_.problem, players_of(setting_), game_.steps(),
-                                     tab_name(setting_.cast));
+                                     page::tab_name(setting_.implementation));
   }
   if (const auto& mistake = game_.mistake()) {
     page::Film& film = sight.films[0];

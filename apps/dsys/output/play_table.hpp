@@ -2,6 +2,8 @@
 #pragma once
 
 #include "apps/dsys/commands/play.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
 #include "common/visualizer/play.hpp"
 
 #include <string>
@@ -16,18 +18,18 @@ constexpr std::string_view how_it_is_judged =
 
 // Where a game is played, and by whom.
 struct Setting {
-  Problem problem;  // with the bounds of the game
+  problem::Problem problem;  // with the bounds of the game
   std::string search;
-  Cast cast;
+  problem::ImplementationChoice implementation;
   std::vector<std::string> shortest{};  // the steps of a shortest way, if a flaw is to be broken
   std::string words{};                  // behind `dsys PROBLEM play`, that say all this
 };
 
 // Throws UsageError that says what can be played instead.
-Setting setting_of(const Problem& problem, const PlayOptions& options);
+Setting setting_of(const problem::Problem& problem, const PlayOptions& options);
 
 // Throws UsageError if the problem has no search.
-void check_playable(const Problem& problem);
+void check_playable(const problem::Problem& problem);
 
 class PlayTable {
  public:
@@ -35,7 +37,9 @@ class PlayTable {
   explicit PlayTable(Setting setting);
 
   const Setting& setting() const { return setting_; }
-  const Exploration& search() const { return *find_exploration(setting_.problem, setting_.search); }
+  const search::Exploration& search() const {
+    return *find_exploration(setting_.problem, setting_.search);
+  }
   const page::Play& game() const { return game_; }
   bool has_ended() const { return has_ended_; }
 

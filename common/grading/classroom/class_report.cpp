@@ -1,27 +1,28 @@
-// A class's grades on the screen, and for spreadsheets and other tools.
-#include "common/grading/classroom/grade_class.hpp"
-#include "common/formats/json.hpp"
-#include "common/narration/run_report.hpp"
+#include "common/grading/classroom/class_report.hpp"
+
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
+#include "common/grading/report_formats.hpp"
+#include "common/narration/run_report.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::grading {
 namespace {
 
 constexpr std::size_t name_columns_max = 24;
 constexpr std::size_t mistakes_told_max = 5;
 
 // Null if there is none.
-Json grade_in(const Mark& mark) {
-  return mark.kind == Mark::Kind::graded ? Json::parse(mark.json) : Json();
+cli::Json grade_in(const Mark& mark) {
+  return mark.kind == Mark::Kind::graded ? cli::Json::parse(mark.json) : cli::Json();
 }
 
 // --- What was lost ---
@@ -36,7 +37,7 @@ std::string telling_line(const std::string& text) {
 }
 
 // The same for the same mistake of two students: without the numbers and texts of one run.
-std::string cause_of(const Json& loss) {
+std::string cause_of(const cli::Json& loss) {
   if (!loss["verdict"].is_null()) {
     return fmt::format("{} {}{}", loss["verdict"]["id"].get<std::string>(),
                        loss["verdict"]["name"].get<std::string>(),
@@ -52,11 +53,11 @@ std::string cause_of(const Json& loss) {
 }
 
 // Empty if nothing is lost.
-std::string first_loss_in(const Json& grade) {
-  for (const Json& group : grade["groups"]) {
-    for (const Json& loss : group["losses"]) {
+std::string first_loss_in(const cli::Json& grade) {
+  for (const cli::Json& group : grade["groups"]) {
+    for (const cli::Json& loss : group["losses"]) {
       if (loss["kind"] == "not_run") continue;
-      const Json& failure = loss["failure"];
+      const cli::Json& failure = loss["failure"];
       std::string text = fmt::format("{}: {}", group["id"].get<std::string>(), cause_of(loss));
       if (failure.is_null()) return text;
       const std::string what = failure["what"];
@@ -88,8 +89,9 @@ void add_once(std::vector<std::string>& list, const std::string& one) {
   if (std::count(list.begin(), list.end(), one) == 0) list.push_back(one);
 }
 
-void add_mistakes(const std::string& student, const Json& group, std::vector<SharedMistake>& all) {
-  for (const Json& loss : group["losses"]) {
+void add_mistakes(const std::string& student, const cli::Json& group,
+                  std::vector<SharedMistake>& all) {
+  for (const cli::Json& loss : group["losses"]) {
     if (loss["kind"] == "not_run") continue;
     const std::string cause = cause_of(loss);
     auto known = std::find_if(all.begin(), all.end(),
@@ -108,9 +110,9 @@ void add_mistakes(const std::string& student, const Json& group, std::vector<Sha
 std::vector<SharedMistake> mistakes_of(const GradedClass& all) {
   std::vector<SharedMistake> mistakes;
   for (std::size_t i = 0; i < all.marks.size(); ++i) {
-    const Json grade = grade_in(all.marks[i]);
+    const cli::Json grade = grade_in(all.marks[i]);
     if (grade.is_null()) continue;
-    for (const Json& group : grade["groups"]) {
+    for (const cli::Json& group : grade["groups"]) {
       add_mistakes(all.roster.students[i].name, group, mistakes);
     }
   }
@@ -141,10 +143,11 @@ std::string some_of(const std::vector<std::string>& names) {
 }
 
 // The flaws that are shown by this guarantee.
-std::vector<std::string_view> flaws_that_break(const Problem& problem, std::string_view property) {
+std::vector<std::string_view> flaws_that_break(const problem::Problem& problem,
+                                               std::string_view property) {
   constexpr std::size_t shown = 4;
   std::vector<std::string_view> names;
-  for (const Flaw& flaw : problem.flaws) {
+  for (const check::Flaw& flaw : problem.flaws) {
     const bool fits = flaw.part.empty() && flaw.exposures.front().property == property;
     if (fits && names.size() < shown) names.push_back(flaw.name());
   }
@@ -153,9 +156,9 @@ std::vector<std::string_view> flaws_that_break(const Problem& problem, std::stri
 
 // `along`: what the same students have lost too, most often by the same mistake.
 void print_mistake(const GradedClass& all, const SharedMistake& mistake,
-                   const std::vector<std::string>& along, Terminal& terminal) {
+                   const std::vector<std::string>& along, screen::Terminal& terminal) {
   terminal.labelled(
-      terminal.styled(Style::bad,
+      terminal.styled(screen::Style::bad,
                       fmt::format("  {} of {} ", mistake.students.size(), all.marks.size())),
       fmt::format("lost points in {}: {}", fmt::join(mistake.groups, ", "), mistake.cause));
   if (!mistake.guarantee.empty()) terminal.labelled("    Rule: ", mistake.guarantee);
@@ -167,11 +170,11 @@ void print_mistake(const GradedClass& all, const SharedMistake& mistake,
                     fmt::format("dsys {} break {}", all.problem->name, fmt::join(flaws, ", or ")));
 }
 
-void print_passes(const GradedClass& all, Terminal& terminal) {
+void print_passes(const GradedClass& all, screen::Terminal& terminal) {
   std::vector<unsigned> points;
   unsigned of = 0;
   for (const Mark& mark : all.marks) {
-    const Json grade = grade_in(mark);
+    const cli::Json grade = grade_in(mark);
     if (grade.is_null()) continue;
     points.push_back(grade["score"]);
     of = grade["of"];
@@ -187,7 +190,7 @@ void print_passes(const GradedClass& all, Terminal& terminal) {
   if (points.size() < all.marks.size()) {
     text += fmt::format(" No grade: {}.", all.marks.size() - points.size());
   }
-  terminal.line(terminal.styled(Style::strong, text));
+  terminal.line(terminal.styled(screen::Style::strong, text));
 }
 
 // --- For other tools ---
@@ -221,30 +224,31 @@ bool has_passed(const Mark& mark) {
   return mark.kind == Mark::Kind::graded && grade_in(mark)["passed"] == true;
 }
 
-void print_class_head(const GradedClass& all, Terminal& terminal) {
+void print_class_head(const GradedClass& all, screen::Terminal& terminal) {
   terminal.paragraph(terminal.styled(
-      Style::strong,
+      screen::Style::strong,
       fmt::format("{}: {}", all.problem->title, counted(all.roster.students.size(), "student"))));
-  terminal.line(fmt::format("Sandbox: {}", name_of_walls(all.walls)));
+  terminal.line(fmt::format("Sandbox: {}", cli::name_of_walls(all.walls)));
   if (!all.roster.left_out.empty()) terminal.labelled("Left out: ", some_of(all.roster.left_out));
   terminal.line();
-  terminal.line(terminal.styled(Style::faint,
+  terminal.line(terminal.styled(screen::Style::faint,
                                 student_column(all, "student") + "  points  stage  first loss"));
 }
 
-void print_student(const GradedClass& all, std::size_t student, Terminal& terminal) {
+void print_student(const GradedClass& all, std::size_t student, screen::Terminal& terminal) {
   const Mark& mark = all.marks[student];
-  const Json grade = grade_in(mark);
+  const cli::Json grade = grade_in(mark);
   const auto number = [&](const char* name) { return grade.is_null() ? "-" : grade[name].dump(); };
   std::string name = student_column(all, all.roster.students[student].name);
   if (const std::size_t end = name.find('\n'); end != std::string::npos) {
     terminal.line(name.substr(0, end));
     name.erase(0, end + 1);
   }
-  const std::string label = fmt::format("{}  {}  {:>5}", name,
-                                        terminal.styled(has_passed(mark) ? Style::good : Style::bad,
-                                                        fmt::format("{:>6}", number("score"))),
-                                        all.has_stages ? number("stage_reached") : "-");
+  const std::string label =
+      fmt::format("{}  {}  {:>5}", name,
+                  terminal.styled(has_passed(mark) ? screen::Style::good : screen::Style::bad,
+                                  fmt::format("{:>6}", number("score"))),
+                  all.has_stages ? number("stage_reached") : "-");
   const std::string loss = first_loss_of(mark);
   if (loss.empty()) return terminal.line(label);
   const std::size_t room = std::max(terminal.width(), 60U) - columns_of(label) - 2;
@@ -252,12 +256,12 @@ void print_student(const GradedClass& all, std::size_t student, Terminal& termin
                             columns_of(loss) <= room ? loss : printable_line(loss, room - 3)));
 }
 
-void print_class_summary(const GradedClass& all, Terminal& terminal) {
+void print_class_summary(const GradedClass& all, screen::Terminal& terminal) {
   std::vector<SharedMistake> mistakes = mistakes_of(all);
   std::erase_if(mistakes, [](const SharedMistake& one) { return one.students.size() < 2; });
   if (!mistakes.empty()) {
     terminal.line();
-    terminal.line(terminal.styled(Style::strong, "What many got wrong"));
+    terminal.line(terminal.styled(screen::Style::strong, "What many got wrong"));
   }
   for (std::size_t told = 0; told < mistakes_told_max && !mistakes.empty(); ++told) {
     const SharedMistake first = mistakes.front();
@@ -291,27 +295,28 @@ std::string class_json(const GradedClass& all) {
   for (const SharedMistake& one : mistakes_of(all)) {
     mistakes.push_back(fmt::format(R"({{"cause":{},"property":{},"groups":{},"students":{}}})",
                                    json_quoted(one.cause), text_or_null(one.property),
-                                   texts_json(one.groups), texts_json(one.students)));
+                                   story::texts_json(one.groups), story::texts_json(one.students)));
   }
   return fmt::format(R"({{"problem":{},"sandbox":"{}","students":{},"left_out":{},"mistakes":{}}})",
-                     json_quoted(all.problem->name), name_of_walls(all.walls), json_array(students),
-                     texts_json(all.roster.left_out), json_array(mistakes));
+                     json_quoted(all.problem->name), cli::name_of_walls(all.walls),
+                     story::json_array(students), story::texts_json(all.roster.left_out),
+                     story::json_array(mistakes));
 }
 
 // By RFC 4180, behind the mark by which spreadsheets know UTF-8. Who has no grade has empty cells.
 std::string class_csv(const GradedClass& all) {
   std::vector<std::string> groups;
-  std::vector<Json> grades;
+  std::vector<cli::Json> grades;
   for (const Mark& mark : all.marks) {
     grades.push_back(grade_in(mark));
     if (grades.back().is_null()) continue;
-    for (const Json& group : grades.back()["groups"]) add_once(groups, group["id"]);
+    for (const cli::Json& group : grades.back()["groups"]) add_once(groups, group["id"]);
   }
   std::string text = "\uFEFFstudent,status,points,of,passed,stage,";
   for (const std::string& id : groups) text += csv_text(id) + ',';
   text += "first_loss\r";
   for (std::size_t i = 0; i < grades.size(); ++i) {
-    const Json& grade = grades[i];
+    const cli::Json& grade = grades[i];
     text +=
         fmt::format("\n{},{},", csv_text(all.roster.students[i].name), status_word(all.marks[i]));
     for (const char* const name : {"score", "of", "passed"}) {
@@ -348,4 +353,4 @@ std::string class_junit(const GradedClass& all) {
                      all.problem->name, suites);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::grading

@@ -1,13 +1,21 @@
 #include "common/grading/classroom/grade_class.hpp"
 
-#include "common/os/process_tree.hpp"
-#include "common/os/worker_process.hpp"
-#include "common/starter_kits/kit.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/os/temporary_folder.hpp"
 #include "common/core/error.hpp"
-#include "common/os/search_path.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
+#include "common/grading/classroom/class_report.hpp"
+#include "common/grading/failure_report.hpp"
+#include "common/grading/report_formats.hpp"
+#include "common/grading/terminal_report.hpp"
+#include "common/os/process_tree.hpp"
+#include "common/os/search_path.hpp"
+#include "common/os/temporary_folder.hpp"
+#include "common/os/worker_process.hpp"
+#include "common/problem/problem.hpp"
+#include "common/starter_kits/kit.hpp"
+#include "common/terminal/output_file.hpp"
+#include "common/terminal/progress_bar.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
@@ -15,18 +23,23 @@
 #include <array>
 #include <chrono>
 #include <csignal>
+#include <cstddef>
+#include <cstdint>
 #include <exception>
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
+#include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
 #include <unistd.h>
 
-namespace dsys::cli {
+namespace dsys::grading {
 namespace {
 
 namespace files = std::filesystem;
@@ -36,9 +49,9 @@ constexpr std::uint64_t memory_of_student = 4'000'000'000;
 constexpr std::size_t processes_of_student = 1'000;
 
 struct ClassWork {
-  const Problem& problem;
+  const problem::Problem& problem;
   GradeOptions options;  // of one student
-  Hints hints;
+  const ReportOptions& outputs;
   const ClassOptions& of_class;
 };
 
@@ -78,10 +91,10 @@ std::string without_folder(std::string text, const files::path& folder) {
 }
 
 // A language that the teacher's machine lacks is no mistake of the student.
-void check_tools_of(const Kit& kit) {
-  std::vector<WordList> commands = kit.build;
+void check_tools_of(const starter_kits::Kit& kit) {
+  std::vector<starter_kits::WordList> commands = kit.build;
   commands.push_back(kit.run);
-  for (const WordList& words : commands) {
+  for (const starter_kits::WordList& words : commands) {
     if (words[0].find('/') != std::string::npos || find_program(words[0])) continue;
     throw NotJudged(fmt::format("this machine has no {}", in_quotes(words[0])));
   }
@@ -89,25 +102,27 @@ void check_tools_of(const Kit& kit) {
 
 Mark grade_here(const ClassWork& work, const Student& student) {
   const GradeOptions& options = work.options;
-  check_tools_of(read_kit(options.directory));
-  const BuiltProgram program = built_program(work.problem, options.directory);
-  Graded all = graded_program(work.problem, options, program, work.hints);
+  check_tools_of(starter_kits::read_kit(options.directory));
+  const starter_kits::BuiltProgram program =
+      starter_kits::built_program(work.problem, options.directory);
+  Graded all = graded_program(work.problem, options, program);
   const files::path below = student.kit.lexically_relative(student.folder);
   all.students_kit = below == "." ? "." : ("." / below).string();
   Mark mark{.kind = Mark::Kind::graded, .json = grade_json(all)};
   if (!work.of_class.reports.empty()) {
-    mark.report = printed([&](Terminal& into) { print_graded(all, options, program, into); });
+    mark.report =
+        screen::printed([&](screen::Terminal& into) { print_graded(all, options, program, into); });
   }
-  if (options.junit.empty() && options.gradescope.empty()) return mark;
+  if (work.outputs.junit.empty() && work.outputs.gradescope.empty()) return mark;
   const std::vector<std::string> stories = group_stories(all);
   mark.junit = junit_suite(all, stories, student.name);
   mark.gradescope = gradescope_json(all, stories);
   return mark;
 }
 
-Mark grade_student(const ClassWork& work, const Student& student, const Sandbox& sandbox) {
+Mark grade_student(const ClassWork& work, const Student& student, const cli::Sandbox& sandbox) {
   try {
-    enter(sandbox, [&] { copy_kit(student.kit, sandbox.place / "kit"); });
+    cli::enter(sandbox, [&] { copy_kit(student.kit, sandbox.place / "kit"); });
     files::current_path(sandbox.place / "kit");
     return grade_here(work, student);
   } catch (const UsageError& error) {
@@ -146,8 +161,8 @@ struct Sitting {
   std::size_t student = 0;
   std::chrono::steady_clock::time_point begin = std::chrono::steady_clock::now();
   std::chrono::steady_clock::time_point looked_at = begin;
-  Scratch scratch;
-  std::optional<Child> child;  // ends before its folder goes
+  cli::Scratch scratch;
+  std::optional<cli::Child> child;  // ends before its folder goes
 };
 
 class ClassRun {
@@ -168,7 +183,7 @@ class ClassRun {
   // Each student is told of in turn, once all before are.
   void run(const std::function<void(std::size_t student)>& tell) {
     const Interruptible interruptible;
-    ProgressBar bar("grading");
+    screen::ProgressBar bar("grading");
     for (std::size_t told = 0; told < is_done_.size();) {
       if (is_class_interrupted != 0) seats_.clear();
       if (is_done_[told] || seats_.empty()) {
@@ -185,12 +200,12 @@ class ClassRun {
  private:
   void step() {
     constexpr int between_looks = 250;  // milliseconds
-    std::vector<Child*> children;
+    std::vector<cli::Child*> children;
     for (unsigned seat = 0; seat < seats_.size(); ++seat) {
       if (!seats_[seat]) seat_next(seat);
       if (seats_[seat]) children.push_back(&*seats_[seat]->child);
     }
-    Child::listen(children, between_looks);
+    cli::Child::listen(children, between_looks);
     for (std::unique_ptr<Sitting>& sitting : seats_) {
       std::optional<Mark> mark = sitting ? mark_of(*sitting) : std::nullopt;
       if (!mark) continue;
@@ -205,12 +220,12 @@ class ClassRun {
     if (next_ == is_done_.size()) return;
     auto sitting = std::make_unique<Sitting>();
     sitting->student = next_++;
-    const Sandbox sandbox{.walls = all_.walls,
-                          .place = sitting->scratch.path(),
-                          .hidden = hidden_,
-                          .seat = seat,
-                          .seats = static_cast<unsigned>(seats_.size())};
-    sitting->child.emplace([&](const Child::Say& say) {
+    const cli::Sandbox sandbox{.walls = all_.walls,
+                               .place = sitting->scratch.path(),
+                               .hidden = hidden_,
+                               .seat = seat,
+                               .seats = static_cast<unsigned>(seats_.size())};
+    sitting->child.emplace([&](const cli::Child::Say& say) {
       const Mark mark = grade_student(work_, all_.roster.students[sitting->student], sandbox);
       say(without_folder(packed(mark), sandbox.place / "kit"));
     });
@@ -244,18 +259,18 @@ class ClassRun {
   std::size_t next_ = 0;
 };
 
-Walls chosen_walls(std::optional<Walls> asked) {
-  if (asked && !can_have(*asked)) {
+cli::Walls chosen_walls(std::optional<cli::Walls> asked) {
+  if (asked && !cli::can_have(*asked)) {
     throw UsageError(fmt::format(
         "--sandbox {}: this system does not allow it; without the option dsys takes the "
         "best that there is",
-        name_of_walls(*asked)));
+        cli::name_of_walls(*asked)));
   }
   if (asked) return *asked;
-  if (can_have(Walls::namespaces)) return Walls::namespaces;
-  if (can_have(Walls::landlock)) return Walls::landlock;
-  complain("this system has no sandbox: the programs can read and write all that you can");
-  return Walls::none;
+  if (cli::can_have(cli::Walls::namespaces)) return cli::Walls::namespaces;
+  if (cli::can_have(cli::Walls::landlock)) return cli::Walls::landlock;
+  screen::complain("this system has no sandbox: the programs can read and write all that you can");
+  return cli::Walls::none;
 }
 
 // --- Files ---
@@ -266,16 +281,16 @@ bool is_results_file(const std::string& gradescope) {
 
 // Makes the folders for reports, and gives them. Throws UsageError before the work, not after it.
 std::set<files::path> prepare_files(const ClassWork& work, const Roster& roster) {
-  const std::string& gradescope = work.options.gradescope;
+  const std::string& gradescope = work.outputs.gradescope;
   const bool is_file = is_results_file(gradescope);
   if (is_file && roster.students.size() > 1) {
     throw UsageError(
         fmt::format("--gradescope {}: a class gets a file for each student; name a folder",
                     in_quotes(gradescope)));
   }
-  check_files_differ({{"--csv", work.of_class.csv},
-                      {"--junit", work.options.junit},
-                      {"--gradescope", gradescope}});
+  screen::check_files_differ({{"--csv", work.of_class.csv},
+                              {"--junit", work.outputs.junit},
+                              {"--gradescope", gradescope}});
   std::set<files::path> folders;
   const auto make = [&](std::string_view option, const std::string& folder) {
     if (folder.empty()) return;
@@ -289,9 +304,9 @@ std::set<files::path> prepare_files(const ClassWork& work, const Roster& roster)
   };
   make("--reports", work.of_class.reports);
   if (!is_file) make("--gradescope", gradescope);
-  if (is_file) (void)Terminal("--gradescope", gradescope);
-  if (!work.of_class.csv.empty()) (void)Terminal("--csv", work.of_class.csv);
-  if (!work.options.junit.empty()) (void)Terminal("--junit", work.options.junit);
+  if (is_file) (void)screen::Terminal("--gradescope", gradescope);
+  if (!work.of_class.csv.empty()) (void)screen::Terminal("--csv", work.of_class.csv);
+  if (!work.outputs.junit.empty()) (void)screen::Terminal("--junit", work.outputs.junit);
   return folders;
 }
 
@@ -300,10 +315,11 @@ void write_files_of(const ClassWork& work, const Student& student, const Mark& m
   const bool is_graded = mark.kind == Mark::Kind::graded;
   const std::string name = printable_line(student.name, 200);
   if (!work.of_class.reports.empty()) {
-    write_report("--reports", fmt::format("{}/{}.txt", work.of_class.reports, name),
-                 is_graded ? mark.report.substr(0, mark.report.size() - 1) : without_grade(mark));
+    screen::write_report(
+        "--reports", fmt::format("{}/{}.txt", work.of_class.reports, name),
+        is_graded ? mark.report.substr(0, mark.report.size() - 1) : without_grade(mark));
   }
-  const std::string& gradescope = work.options.gradescope;
+  const std::string& gradescope = work.outputs.gradescope;
   if (gradescope.empty()) return;
   const std::string file =
       is_results_file(gradescope) ? gradescope : fmt::format("{}/{}.json", gradescope, name);
@@ -312,22 +328,23 @@ void write_files_of(const ClassWork& work, const Student& student, const Mark& m
     if (files::is_regular_file(files::symlink_status(file, ignored))) files::remove(file, ignored);
     return;
   }
-  write_report("--gradescope", file,
-               is_graded
-                   ? mark.gradescope
-                   : fmt::format(R"({{"score":0,"output":{},"output_format":"text","tests":[]}})",
-                                 json_quoted(without_grade(mark))));
+  screen::write_report(
+      "--gradescope", file,
+      is_graded ? mark.gradescope
+                : fmt::format(R"({{"score":0,"output":{},"output_format":"text","tests":[]}})",
+                              json_quoted(without_grade(mark))));
 }
 
 // A grading that is interrupted before its first grade leaves the files of an earlier one.
 void write_files(const ClassWork& work, const GradedClass& all) {
   const auto is_graded = [](const Mark& one) { return one.kind == Mark::Kind::graded; };
   if (is_class_interrupted != 0 && std::none_of(all.marks.begin(), all.marks.end(), is_graded)) {
-    return complain("nobody was graded, so no file is written");
+    return screen::complain("nobody was graded, so no file is written");
   }
   const std::string& csv = work.of_class.csv;
-  if (!csv.empty()) write_report("--csv", csv, class_csv(all));
-  if (!work.options.junit.empty()) write_report("--junit", work.options.junit, class_junit(all));
+  if (!csv.empty()) screen::write_report("--csv", csv, class_csv(all));
+  if (!work.outputs.junit.empty())
+    screen::write_report("--junit", work.outputs.junit, class_junit(all));
   for (std::size_t i = 0; i < all.marks.size(); ++i) {
     write_files_of(work, all.roster.students[i], all.marks[i]);
   }
@@ -341,8 +358,9 @@ int status_of_class(const std::vector<Mark>& marks) {
 
 }  // namespace
 
-int grade_class(const Problem& problem, const GradeOptions& options, Hints hints,
-                const ClassOptions& of_class, Terminal& terminal) {
+int grade_class(const problem::Problem& problem, const GradeOptions& options,
+                const ReportOptions& outputs, const ClassOptions& of_class,
+                screen::Terminal& terminal) {
   check_what_is_graded(problem, options);
   const std::vector<std::string>& named = of_class.folders;
   const bool is_whole = named.size() == 1 && !of_class.is_submission && is_class_folder(named[0]);
@@ -352,15 +370,15 @@ int grade_class(const Problem& problem, const GradeOptions& options, Hints hints
       .has_stages = options.group.empty(),
       .walls = chosen_walls(of_class.walls),
       .roster = roster_of(problem.name, is_whole ? entries_of_class(named[0]) : named,
-                          {of_class.reports, of_class.csv, options.junit, options.gradescope})};
-  const ClassWork work{problem, options, hints, of_class};
+                          {of_class.reports, of_class.csv, outputs.junit, outputs.gradescope})};
+  const ClassWork work{problem, options, outputs, of_class};
   std::set<files::path> hidden = prepare_files(work, all.roster);
   hidden.merge(folders_of(all.roster));
   if (is_whole) hidden.insert(files::canonical(named[0]));
-  if (!options.json) print_class_head(all, terminal);
+  if (!outputs.json) print_class_head(all, terminal);
   try {
     ClassRun(work, all, hidden).run([&](std::size_t student) {
-      if (!options.json) print_student(all, student, terminal);
+      if (!outputs.json) print_student(all, student, terminal);
       terminal.flush();
     });
   } catch (const UsageError&) {  // the terminal has been closed
@@ -368,9 +386,9 @@ int grade_class(const Problem& problem, const GradeOptions& options, Hints hints
     throw;
   }
   write_files(work, all);  // before the rest is said: whoever reads it may have gone
-  if (options.json) terminal.line(class_json(all));
-  if (!options.json) print_class_summary(all, terminal);
+  if (outputs.json) terminal.line(class_json(all));
+  if (!outputs.json) print_class_summary(all, terminal);
   return status_of_class(all.marks);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::grading

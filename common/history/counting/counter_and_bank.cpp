@@ -1,9 +1,9 @@
 // Counters, whose reads have what was added, at once or in the end; and a bank, whose transfers
 // move money and neither make nor lose any.
-#include "common/narration/run_report.hpp"
 #include "common/core/numbers.hpp"
-#include "common/history/counting/tallies.hpp"
+#include "common/core/text.hpp"
 #include "common/history/counting/counting_checker.hpp"
+#include "common/history/counting/tallies.hpp"
 
 #include <fmt/format.h>
 
@@ -80,7 +80,7 @@ class CounterTallier final : public Tallier {
     if (nil_reads_ > 0) {
       tally.notes.push_back(fmt::format(
           "{} gave null, which is taken for 0; --ignore-nil-reads leaves such reads out.",
-          cli::counted(nil_reads_, "read")));
+          counted(nil_reads_, "read")));
     }
     return tally;
   }
@@ -115,7 +115,7 @@ class CounterTallier final : public Tallier {
     }
     tally.notes.push_back(
         fmt::format("Only final reads are judged, as for a counter that converges: {}.",
-                    cli::counted(finals_.size(), "read")));
+                    counted(finals_.size(), "read")));
     if (has_invocations_) add_other_reads(tally.notes);
     return tally;
   }
@@ -129,12 +129,12 @@ class CounterTallier final : public Tallier {
       ++(subtracted_ == 0 && operations_[one.read].number > one.most ? ahead : stale);
     }
     if (stale > 0) {
-      notes.push_back(fmt::format("Of the others {} {} stale.", cli::counted(stale, "read"),
+      notes.push_back(fmt::format("Of the others {} {} stale.", counted(stale, "read"),
                                   stale == 1 ? "was" : "were"));
     }
     if (ahead > 0) {
-      notes.push_back(fmt::format("Of the others {} gave more than had been added.",
-                                  cli::counted(ahead, "read")));
+      notes.push_back(
+          fmt::format("Of the others {} gave more than had been added.", counted(ahead, "read")));
     }
   }
 
@@ -222,7 +222,7 @@ class BankTallier final : public Tallier {
     total_ = most->first;
     tally_.notes.push_back(fmt::format(
         "The total is taken to be {}, as {} found it; if it is another, --initial tells it.",
-        *total_, cli::counted(most->second.size(), "read")));
+        *total_, counted(most->second.size(), "read")));
   }
 
   std::optional<std::int64_t> total_;                       // of all accounts

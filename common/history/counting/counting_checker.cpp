@@ -1,9 +1,9 @@
 #include "common/history/counting/counting_checker.hpp"
 
-#include "common/formats/json.hpp"
-#include "common/narration/run_report.hpp"
-#include "apps/dsys/verbs.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
+#include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 
 #include <fmt/format.h>
 
@@ -108,10 +108,9 @@ HistoryReport TallyJudge::report(const HistoryCounts& counts, Terminal& terminal
   const bool is_good = faults_.empty();
   const std::size_t shown = std::min(faults_.size(), shown_max);
   const std::string_view verdict = is_good ? "Nothing is wrong" : "NOT right";
-  const std::string detail =
-      fmt::format(" (model {}){}", setting_.model.name,
-                  is_good ? "" : ": " + cli::counted(faults_.size(), "fault"));
-  HistoryReport report{.status = is_good ? cli::exit_fine : cli::exit_violation,
+  const std::string detail = fmt::format(" (model {}){}", setting_.model.name,
+                                         is_good ? "" : ": " + counted(faults_.size(), "fault"));
+  HistoryReport report{.status = is_good ? exit_fine : exit_violation,
                        .marks = {.headline = fmt::format("{}{}", verdict, detail)}};
   for (std::size_t i = 0; i < shown; ++i) {
     report.marks.reasons.push_back(faults_[i].reason);

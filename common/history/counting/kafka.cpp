@@ -3,7 +3,7 @@
 // and sends at rising offsets, and polls past none. Offsets may have gaps, so that a skip shows
 // only in the end, when all are known. Cycles between transactions and committed offsets are not
 // judged.
-#include "common/narration/run_report.hpp"
+#include "common/core/text.hpp"
 #include "common/history/counting/counting_checker.hpp"
 
 #include <fmt/format.h>
@@ -300,7 +300,7 @@ Tally KafkaTallier::tally() {
     tally_.notes.push_back(
         fmt::format("No poll came as far as {}. Without final polls from the beginning that is no "
                     "fault here; Jepsen counts it as unseen.",
-                    cli::counted(unseen_, "acknowledged message")));
+                    counted(unseen_, "acknowledged message")));
   }
   if (has_commits_) tally_.notes.emplace_back("Committed offsets are not judged.");
   if (has_transactions_) tally_.notes.emplace_back("Cycles between transactions are not sought.");

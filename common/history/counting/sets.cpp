@@ -1,6 +1,6 @@
 // Sets, queues and ids by what went in and what came out. Where that is counted otherwise than by
 // Jepsen's checkers of the same names, the verdict says so.
-#include "common/narration/run_report.hpp"
+#include "common/core/text.hpp"
 #include "common/history/counting/counting_checker.hpp"
 
 #include <fmt/format.h>
@@ -82,7 +82,7 @@ class SetTallier final : public Tallier {
     }
     if (unread > 0) {
       tally.notes.push_back(fmt::format("Not judged, since no read began afterwards: {}.",
-                                        cli::counted(unread, "addition")));
+                                        counted(unread, "addition")));
     }
     add_read_notes(tally.notes);
     return tally;
@@ -231,15 +231,14 @@ class TotalQueueTallier final : public Tallier {
     if (missing > dequeues_ && drains_ == 0) {
       add_lost(tally.faults);
     } else if (missing > 0) {
-      tally.notes.push_back(
-          fmt::format("{} never came out; {} of unknown outcome may have taken as many. Here dsys "
-                      "is milder than Jepsen, for whose total-queue what never came out is lost.",
-                      cli::counted(missing, "value"),
-                      drains_ > 0 ? "a drain" : cli::counted(dequeues_, "dequeue")));
+      tally.notes.push_back(fmt::format(
+          "{} never came out; {} of unknown outcome may have taken as many. Here dsys "
+          "is milder than Jepsen, for whose total-queue what never came out is lost.",
+          counted(missing, "value"), drains_ > 0 ? "a drain" : counted(dequeues_, "dequeue")));
     }
     if (repeated > 0) {
       tally.notes.push_back(
-          fmt::format("Came out more often than it went in: {}.", cli::counted(repeated, "value")));
+          fmt::format("Came out more often than it went in: {}.", counted(repeated, "value")));
     }
     return tally;
   }

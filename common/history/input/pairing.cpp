@@ -1,7 +1,7 @@
 #include "common/history/input/pairing.hpp"
 
-#include "common/narration/run_report.hpp"
 #include "common/core/error.hpp"
+#include "common/core/text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -213,11 +213,11 @@ void Pairing::add_notes(HistoryCounts& counts) const {
   }
   if (without_process_ > 0) {
     note(fmt::format(R"(Without a "process": {}, each taken for a process of its own.)",
-                     cli::counted(without_process_, "operation")));
+                     counted(without_process_, "operation")));
   }
   if (without_invocation_ > 0) {
     note(fmt::format("Without an invoke: {}, which may have begun at any time before.",
-                     cli::counted(without_invocation_, "operation")));
+                     counted(without_invocation_, "operation")));
   }
   for (const std::uint64_t one : nemeses_) {
     note(fmt::format("Process {} has info without an invoke, as a nemesis does: that is left out.",

@@ -2,12 +2,12 @@
 // Reads their operations and has them judged by history::judge_object.
 #include "common/history/linearizability/objects.hpp"
 
-#include "apps/dsys/verbs.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/core/numbers.hpp"
 #include "common/history/linearizability/settled.hpp"
-#include "common/os/memory_limit.hpp"
 #include "common/history/report/wording.hpp"
+#include "common/os/memory_limit.hpp"
 
 #include <fmt/format.h>
 #include <boost/unordered/unordered_flat_map.hpp>
@@ -344,8 +344,7 @@ HistoryReport ObjectJudge::report(const HistoryCounts& counts, Terminal& termina
   (options_.json ? print_object_verdicts_json : print_object_verdicts)(history_, verdicts_, counts,
                                                                        terminal);
   const bool is_good = first_with(history::Outcome::not_linearizable) == nullptr;
-  return {.status = is_good ? cli::exit_fine : cli::exit_violation,
-          .marks = marks_of(history_, verdicts_)};
+  return {.status = is_good ? exit_fine : exit_violation, .marks = marks_of(history_, verdicts_)};
 }
 
 }  // namespace

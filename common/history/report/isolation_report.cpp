@@ -1,10 +1,9 @@
 // Histories of transactions: the judge, and what it finds in words and as JSON.
+#include "common/core/exit_status.hpp"
 #include "common/formats/json.hpp"
-#include "common/narration/run_report.hpp"
-#include "apps/dsys/verbs.hpp"
+#include "common/history/input/transaction_reader.hpp"
 #include "common/history/isolation/isolation.hpp"
 #include "common/history/isolation/levels.hpp"
-#include "common/history/input/transaction_reader.hpp"
 #include "common/history/report/wording.hpp"
 
 #include <fmt/format.h>
@@ -187,9 +186,9 @@ HistoryMarks TransactionJudge::marks_of(std::string headline) const {
 
 HistoryReport TransactionJudge::report(const HistoryCounts& counts, Terminal& terminal) const {
   const auto [status, style, words] =
-      found_.is_ruled_out(asked_.level) ? std::tuple(cli::exit_violation, Style::bad, "NOT")
-      : found_.is_decided ? std::tuple(cli::exit_fine, Style::good, "Nothing rules out")
-                          : std::tuple(cli::exit_usage, Style::strong, "Not decided:");
+      found_.is_ruled_out(asked_.level) ? std::tuple(exit_violation, Style::bad, "NOT")
+      : found_.is_decided               ? std::tuple(exit_fine, Style::good, "Nothing rules out")
+                                        : std::tuple(exit_usage, Style::strong, "Not decided:");
   const std::string headline = fmt::format("{} {}", words, history::name(asked_.level));
   HistoryReport report{.status = status, .marks = marks_of(headline)};
   if (setting_.options.json) {

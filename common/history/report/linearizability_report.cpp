@@ -1,6 +1,6 @@
 // The verdict on a history of objects, for a reader and as JSON.
+#include "common/core/text.hpp"
 #include "common/formats/json.hpp"
-#include "common/narration/run_report.hpp"
 #include "common/history/linearizability/missing_value.hpp"
 #include "common/history/linearizability/objects.hpp"
 #include "common/history/report/wording.hpp"
@@ -339,7 +339,7 @@ void Teller::print_violation(const KeyVerdict& verdict, Terminal& terminal) cons
           ? "Nothing need have happened before."
           : fmt::format(
                 "An order of its {} that explains all answers{}:",
-                cli::counted(found.order.size(), "operation"),
+                counted(found.order.size(), "operation"),
                 shown < found.order.size() ? fmt::format(", the last {} of them", shown) : "");
   terminal.paragraph(
       fmt::format("The longest linearizable prefix ends before {}. {}", when(end), order));
@@ -368,12 +368,12 @@ void Teller::print_good(const HistoryCounts& counts, std::span<const KeyVerdict>
   for (const KeyVerdict& one : verdicts) configurations += one.found.configurations;
   terminal.line(terminal.styled(Style::good, "Linearizable") +
                 fmt::format(": {} on {}, model {}.", effort_text(counts, "operation"),
-                            cli::counted(verdicts.size(), "object"), history_.model));
+                            counted(verdicts.size(), "object"), history_.model));
   terminal.line(fmt::format(
       "{}; {}.", outcomes_text(counts),
       history_.forgotten_before > 0
           ? "judged while it came in"
-          : fmt::format("{} seen in the search", cli::counted(configurations, "configuration"))));
+          : fmt::format("{} seen in the search", counted(configurations, "configuration"))));
   print_notes(counts, terminal);
 }
 

@@ -1,6 +1,5 @@
 #include "common/history/report/timeline.hpp"
 
-#include "common/narration/run_report.hpp"
 #include "common/core/text.hpp"
 #include "common/history/report/wording.hpp"
 
@@ -257,7 +256,7 @@ std::string HistoryDrawing::Picture::bar_text(const Placed& one) const {
   if (one.omitted > 0) {
     text = fmt::format(
         "<path class=\"gap\" d=\"M{0:.0f} 0V{1:.0f}\"><title>{2} left out</title></path>\n",
-        one.left - event_gap, height_, cli::counted(one.omitted, "operation"));
+        one.left - event_gap, height_, counted(one.omitted, "operation"));
   }
   return text +
          fmt::format(
@@ -331,7 +330,7 @@ std::string HistoryDrawing::Picture::table() const {
 std::string HistoryDrawing::Picture::omission() const {
   if (bars_.size() == count_) return "";
   return fmt::format("{} of {} are drawn, those around what is wrong or else the first.",
-                     bars_.size(), cli::counted(count_, "operation"));
+                     bars_.size(), counted(count_, "operation"));
 }
 
 // --- The files ---

@@ -1,9 +1,8 @@
 #include "common/history/report/wording.hpp"
 
-#include "common/formats/json.hpp"
-#include "common/narration/run_report.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 
 #include <fmt/format.h>
 
@@ -27,7 +26,7 @@ void refuse_initial(const JudgeSetting& setting) {
 }
 
 std::string effort_text(const HistoryCounts& counts, std::string_view thing) {
-  return fmt::format("{} by {} process{}", cli::counted(counts.operations, thing), counts.processes,
+  return fmt::format("{} by {} process{}", counted(counts.operations, thing), counts.processes,
                      counts.processes == 1 ? "" : "es");
 }
 
@@ -40,7 +39,7 @@ void print_notes(const HistoryCounts& counts, Terminal& terminal) {
   const std::size_t shown = std::min<std::size_t>(counts.notes.size(), 8);
   for (std::size_t i = 0; i < shown; ++i) terminal.paragraph(counts.notes[i]);
   if (shown == counts.notes.size()) return;
-  terminal.line(cli::counted(counts.notes.size() - shown, "more note") + "; --json has them all.");
+  terminal.line(counted(counts.notes.size() - shown, "more note") + "; --json has them all.");
 }
 
 void add_counts(cli::OrderedJson& document, const char* things, const HistoryCounts& counts) {

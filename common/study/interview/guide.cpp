@@ -1,9 +1,9 @@
 #include "common/study/interview/guide.hpp"
 
 #include "common/core/error.hpp"
-#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/statements.hpp"
 
 #include <fmt/format.h>
 
@@ -13,7 +13,7 @@
 namespace dsys::interview {
 namespace {
 
-constexpr std::string_view guide_file = "interview.txt";
+constexpr std::string_view guide_file = "harness/interview.txt";
 
 // With the lines that go on with two blanks.
 struct WholeLine {

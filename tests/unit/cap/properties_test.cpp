@@ -1,5 +1,5 @@
 // The judges themselves, on hand-made events: each must say no when it should, and only then.
-#include "apps/dsys/verbs.hpp"
+#include "common/problem/implementation_choice.hpp"
 #include "problems/cap/harness/parts.hpp"
 #include "tests/support/checker_fixture.hpp"
 #include "tests/support/names.hpp"

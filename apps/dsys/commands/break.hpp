@@ -1,0 +1,24 @@
+// What the simulated `break` shares with the `break` that runs on a real system.
+#pragma once
+
+#include "common/narration/output_form.hpp"
+
+#include <optional>
+#include <string>
+
+namespace dsys::cli {
+
+struct BreakOptions {
+  std::string flaw;        // empty: list them
+  std::string property;    // empty: the first that the flaw breaks
+  bool scheduled = false;  // in place of its story: the pinned schedule
+  bool searched = false;   // or the shortest way that a search finds
+  std::string save;        // a file for the way that the search has found
+  unsigned jobs = 1;
+  std::optional<story::TraceForm> form;
+  story::VerdictForm verdicts = story::VerdictForm::brief;
+  story::LaneChoice lanes = story::LaneChoice::by_screen;  // of its story
+  bool json = false;
+};
+
+}  // namespace dsys::cli

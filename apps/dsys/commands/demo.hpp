@@ -1,0 +1,34 @@
+// What the simulated `demo` shares with the `demo` that runs on a real system.
+#pragma once
+
+#include "common/narration/output_form.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
+
+#include <functional>
+#include <string>
+
+namespace dsys::cli {
+
+struct Chosen {
+  const sim::Scenario* scenario = nullptr;
+  problem::ImplementationChoice implementation;
+};
+
+// An empty scenario means the problem's default.
+struct DemoOptions : story::RunSpec {
+  story::TraceForm form = story::TraceForm::story;
+  story::LaneChoice lanes = story::LaneChoice::by_screen;
+  story::VerdictForm verdicts = story::VerdictForm::brief;
+  bool metrics = false;  // nothing but these
+  bool json = false;
+  std::function<problem::Recording(const problem::RunRequest& request)>
+      on_engine{};            // none: in the simulator
+  std::string engine_json{};  // the engine's member of the document, with a comma
+};
+
+int demo(const problem::Problem& problem, DemoOptions options, screen::Terminal& terminal);
+
+}  // namespace dsys::cli

@@ -1,0 +1,29 @@
+// The interface to a problem's subcommands on a real system. A build may leave out its
+// implementation, apps/dsys/engine_commands.
+#pragma once
+
+#include "apps/dsys/commands/break.hpp"
+#include "apps/dsys/commands/demo.hpp"
+#include "common/engines/engine_options.hpp"
+#include "common/terminal/terminal.hpp"
+
+#include <string_view>
+
+namespace dsys::cli {
+
+class LiveVerbs {
+ public:
+  LiveVerbs() = default;
+  LiveVerbs(const LiveVerbs&) = delete;
+  LiveVerbs& operator=(const LiveVerbs&) = delete;
+  virtual ~LiveVerbs() = default;
+
+  virtual bool has_scenario(std::string_view word) const = 0;  // also one that needs the system
+  virtual int demo(const live::EngineOptions& on, DemoOptions options,
+                   screen::Terminal& terminal) const = 0;
+  virtual int break_flaw(const live::EngineOptions& on, const BreakOptions& options,
+                         screen::Terminal& terminal) const = 0;
+  virtual int list(const live::EngineOptions& on, bool json, screen::Terminal& terminal) const = 0;
+};
+
+}  // namespace dsys::cli

@@ -1,0 +1,211 @@
+#include "apps/dsys/output/replay.hpp"
+
+#include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
+#include "common/core/suggestion.hpp"
+#include "common/core/text.hpp"
+#include "common/formats/statements.hpp"
+#include "common/model_checker/saved_counterexample.hpp"
+#include "common/narration/counterexample_printer.hpp"
+#include "common/narration/run_report.hpp"
+#include "common/node_protocol/value_reader.hpp"
+#include "common/os/shell_quoting.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
+#include "common/visualizer/diagrams.hpp"
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace dsys::cli {
+namespace {
+
+const search::Exploration& exploration_of(const problem::Problem& problem,
+                                          const search::SavedWay& way) {
+  if (way.problem != problem.name) {
+    throw UsageError(fmt::format("is a path of {0}; replay it with `dsys {0} demo`", way.problem));
+  }
+  if (const search::Exploration* const found = find_exploration(problem, way.exploration))
+    return *found;
+  throw UsageError(fmt::format(
+      "{} has no exploration {}; {}", problem.name, in_quotes(way.exploration),
+      right_name(way.exploration, names_of(problem.explorations, &search::Exploration::name))));
+}
+
+problem::Path gone_by(const problem::ImplementationChoice& choice, const problem::Problem& problem,
+                      const search::SavedWay& way, problem::ExploreRequest request = {}) {
+  request.exploration = way.exploration;
+  request.opening = way.opening;
+  choice.play_in(request);
+  try {
+    return problem.retrace(request, way.steps);
+  } catch (const bridge::BadValue& error) {
+    throw UsageError(fmt::format("a step {}", error.what()));
+  }
+}
+
+// Gives it the opening from which its steps lead farthest.
+void find_opening(const problem::Problem& problem, const problem::ImplementationChoice& choice,
+                  search::SavedWay& way) {
+  way.opening = exploration_of(problem, way).opening_text();
+  for (const std::string_view former : search::former_openings_of(way)) {
+    search::SavedWay other = way;
+    other.opening = former;
+    const bool is_farther =
+        gone_by(choice, problem, other).steps.size() > gone_by(choice, problem, way).steps.size();
+    if (is_farther) way = std::move(other);
+  }
+}
+
+// Gives it the steps that today's nodes take in the same order. False if they break nothing there.
+bool renew_steps(const problem::Problem& problem, const problem::ImplementationChoice& flawed,
+                 search::SavedWay& way) {
+  if (gone_by(flawed, problem, way).broken) return true;
+  problem::Path alike = gone_by(flawed, problem, way, {.takes_alike = true});
+  if (!alike.broken) return false;
+  screen::complain(fmt::format(
+      "another dsys has saved this way of {}; today's nodes go it in {}, with their own values",
+      counted(way.steps.size(), "step"), alike.steps.size()));
+  way.steps = std::move(alike.steps);
+  return true;
+}
+
+// A flaw or an alternative, if the file names one. The reference has no ways of its own, and a
+// program may have been mended since.
+std::optional<problem::ImplementationChoice> finder_of(const problem::Problem& problem,
+                                                       const search::SavedWay& way) {
+  if (problem::is_program(way.implementation) || way.implementation == "reference")
+    return std::nullopt;
+  try {
+    return problem::implementation_named(problem, way.implementation);
+  } catch (const UsageError&) {
+    return std::nullopt;  // others may go its way all the same
+  }
+}
+
+// Else a way that is out of date would pass for a flaw that is mended.
+[[noreturn]] void refuse_outdated(const search::SavedWay& way, std::string_view what) {
+  throw UsageError(
+      fmt::format("another dsys has saved it, or it was changed: today {} {}; `dsys {} break` "
+                  "shows how each flaw breaks now",
+                  way.implementation, what, way.problem));
+}
+
+void refuse_if_stuck(const search::SavedWay& way, const problem::Path& path) {
+  if (path.broken) return;
+  if (path.failure && path.entries.empty()) refuse_outdated(way, "cannot take its opening");
+  if (path.impossible)
+    refuse_outdated(way, fmt::format("cannot take step {}", path.steps.size() + 1));
+}
+
+struct Replayed {
+  search::Exploration exploration;  // with the opening of the file
+  std::string bounds;
+  problem::ImplementationChoice implementation;
+  problem::Path path;
+};
+
+Replayed replayed_from(const std::string& file, const problem::Problem& problem,
+                       const std::optional<problem::ImplementationChoice>& named) {
+  search::SavedWay way = search::read_way(file);
+  search::Exploration exploration = exploration_of(problem, way);
+  // A file of somebody else's must not be able to run a command.
+  if (!named && problem::is_program(way.implementation)) {
+    throw UsageError(
+        fmt::format("it is the way of a program, {}; say which is to go it: --impl \"exec:CMD\"",
+                    in_quotes(way.implementation)));
+  }
+  const problem::ImplementationChoice choice =
+      named ? *named : problem::implementation_named(problem, way.implementation);
+  const std::optional<problem::ImplementationChoice> finder = finder_of(problem, way);
+  const bool is_own = finder && finder->word() == choice.word();
+  if (!way.opening) {
+    find_opening(problem, finder.value_or(choice), way);
+    const bool is_outdated =
+        finder && search::has_changed_nodes(way) && !renew_steps(problem, *finder, way);
+    if (is_outdated && is_own) refuse_outdated(way, "breaks nothing on this way");
+  }
+  std::string bounds = exploration.bounds_text();
+  // Today's title and bounds are of today's opening.
+  if (exploration.opening_text() != *way.opening) {
+    exploration.title = "as it began when this way was saved";
+    bounds = counted(way.steps.size(), "step");
+    exploration.opening = pieces_between(kept_for_ever(*way.opening), ';');
+  }
+  problem::Path path = gone_by(choice, problem, way);
+  if (is_own) refuse_if_stuck(way, path);
+  return {.exploration = std::move(exploration),
+          .bounds = bounds,
+          .implementation = choice,
+          .path = std::move(path)};
+}
+
+Replayed replayed_as_asked(const problem::Problem& problem, const ReplayOptions& options) {
+  std::optional<problem::ImplementationChoice> named;
+  if (!options.implementation.empty())
+    named = problem::implementation_named(problem, options.implementation);
+  try {
+    return replayed_from(options.file, problem, named);
+  } catch (const UsageError& error) {
+    throw UsageError(fmt::format("--replay {}: {}", in_quotes(options.file), error.what()));
+  }
+}
+
+void print_replayed(const problem::Problem& problem, const Replayed& replayed,
+                    screen::Terminal& terminal) {
+  const problem::Path& path = replayed.path;
+  terminal.line(terminal.styled(
+      screen::Style::strong, fmt::format("{}: {}", problem.title, replayed.implementation.text())));
+  story::print_exploration(replayed.exploration, replayed.bounds, terminal);
+  terminal.line();
+  story::print_way(path, terminal);
+  terminal.line();
+  story::print_end_of_way(path, terminal);
+  if (path.failure) return;
+  if (path.impossible) {
+    terminal.paragraph(fmt::format("After {} the way ends: there is no such step as \"{}\".",
+                                   counted(path.steps.size(), "step"),
+                                   story::words_of_step(*path.impossible)));
+  } else if (!path.broken) {
+    terminal.line(
+        fmt::format("Nothing is broken after all {}.", counted(path.steps.size(), "step")));
+  }
+}
+
+}  // namespace
+
+page::Sight sight_of_replay(const problem::Problem& problem, const ReplayOptions& options) {
+  const Replayed replayed = replayed_as_asked(problem, options);
+  page::Sight sight = page::sight_of_way(problem, replayed.implementation,
+                                         {.exploration = std::string(replayed.exploration.name),
+                                          .opening = replayed.exploration.opening_text()},
+                                         replayed.path.steps);
+  sight.command = fmt::format("dsys {} demo --replay {} --impl {}", problem.name,
+                              shell_word(options.file), shell_word(replayed.implementation.word()));
+  return sight;
+}
+
+int replay(const problem::Problem& problem, const ReplayOptions& options,
+           screen::Terminal& terminal) {
+  const Replayed replayed = replayed_as_asked(problem, options);
+  const problem::Path& path = replayed.path;
+  if (options.json) {
+    terminal.line(fmt::format(
+        R"({{"problem":{},"exploration":{},"implementation":{},"steps_taken":{},"failure":{},)"
+        R"("violation":{},"trace":{}}})",
+        json_quoted(problem.name), json_quoted(replayed.exploration.name),
+        json_quoted(replayed.implementation.word()), path.steps.size(),
+        story::failure_json(path.failure), path.broken ? story::verdict_json(*path.broken) : "null",
+        story::trace_json(path.entries)));
+  } else {
+    print_replayed(problem, replayed, terminal);
+  }
+  return path.broken || path.failure ? exit_violation : exit_fine;
+}
+
+}  // namespace dsys::cli

@@ -1,0 +1,29 @@
+// Identifies and describes lost points, so that one failing run is reported once.
+#pragma once
+
+#include "common/grading/scoring.hpp"
+#include "common/narration/shrunk_run.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::grading {
+
+// The run that a loss comes from, and what broke in it.
+std::string run_key(const Loss& loss);
+story::Breakage breakage_of(const Loss& loss);
+
+// A loss that is told in full: the first of those that come from the same.
+struct ToldLoss {
+  const GroupResult* result = nullptr;
+  const Loss* loss = nullptr;
+  std::string_view same_as;  // the group that told it before; empty: this one does
+};
+
+std::vector<ToldLoss> told_losses(const Grade& grade);
+
+// One sentence: what was lost by what.
+std::string loss_sentence(const Loss& loss);
+
+}  // namespace dsys::grading
