@@ -1,0 +1,511 @@
+// The only file that includes nlohmann/json. The library parses text, escapes strings, and formats
+// floating-point numbers. The tree is our own.
+#include "common/formats/json.hpp"
+
+#include "common/core/error.hpp"
+#include "common/core/text.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <ostream>
+#include <utility>
+
+namespace dsys {
+
+// Builds a Json from the events of the library's SAX parser.
+class JsonBuilder {
+ public:
+  enum class Mode : std::uint8_t { lenient, strict };
+
+  static std::optional<Json> parse(std::string_view text, Mode mode, JsonFault& fault) {
+    JsonBuilder builder(mode, fault);
+    if (!nlohmann::json::sax_parse(text, &builder)) return std::nullopt;
+    return std::move(builder.root_);
+  }
+
+  bool null() { return add(nullptr); }
+  bool boolean(bool value) { return add(value); }
+  bool number_integer(std::int64_t value) { return add(value); }
+  bool number_unsigned(std::uint64_t value) { return add(value); }
+  bool number_float(double value, const std::string& text) {
+    if (mode_ == Mode::strict && text.find_first_of(".eE") == std::string::npos) {
+      return reject("has a number of more than 64 bits; write it as a string");
+    }
+    return add(value);
+  }
+  bool string(std::string& value) { return add(value); }
+  bool binary(nlohmann::json::binary_t& /*value*/) { return reject("has binary data"); }
+  bool start_object(std::size_t /*size*/) { return open(Json::object()); }
+  bool start_array(std::size_t /*size*/) { return open(Json::array()); }
+  bool end_object() { return close(); }
+  bool end_array() { return close(); }
+
+  bool key(std::string& name) {
+    Level& level = open_.back();
+    const auto [entry, is_new] = level.indexes.try_emplace(name, level.container->size());
+    if (!is_new && mode_ == Mode::strict) return reject(in_quotes(name) + " is there twice");
+    if (is_new) level.container->add_member(name, Json());
+    member_ = entry->second;
+    return true;
+  }
+
+  bool parse_error(std::size_t position, const std::string& /*token*/,
+                   const nlohmann::json::exception& error) {
+    constexpr int number_overflow = 406;
+    if (error.id == number_overflow) return reject("has a number that is too large");
+    fault_.no_json_at = position;
+    return reject("is no JSON");
+  }
+
+ private:
+  // An array or object that is being read. It does not move, because its parent receives nothing
+  // until it is complete.
+  struct Level {
+    Json* container = nullptr;
+    std::map<std::string, std::size_t> indexes{};  // by name, so that parsing is not quadratic
+  };
+
+  // Even lenient parsing has a limit, because copying, writing, and destroying a Json recurse.
+  static constexpr std::size_t lenient_depth_max = 1000;
+  static constexpr std::size_t strict_depth_max = 99;  // as deep as a DatumReader goes
+
+  JsonBuilder(Mode mode, JsonFault& fault) : mode_(mode), fault_(fault) {}
+
+  bool reject(std::string complaint) {
+    fault_.complaint = std::move(complaint);
+    return false;
+  }
+
+  Json& place(Json value) {
+    if (open_.empty()) return root_ = std::move(value);
+    Json& container = *open_.back().container;
+    if (container.is_object()) return container.values_[member_] = std::move(value);
+    container.push_back(std::move(value));
+    return container.values_.back();
+  }
+
+  bool add(Json value) {
+    place(std::move(value));
+    return true;
+  }
+
+  bool open(Json container) {
+    if (open_.size() == (mode_ == Mode::strict ? strict_depth_max : lenient_depth_max)) {
+      return reject("has lists in lists too deep");
+    }
+    open_.push_back({.container = &place(std::move(container))});
+    return true;
+  }
+
+  bool close() {
+    open_.pop_back();
+    return true;
+  }
+
+  Mode mode_;
+  JsonFault& fault_;
+  Json root_;
+  std::vector<Level> open_;
+  std::size_t member_ = 0;  // the index of the member whose value comes next
+};
+
+// Serializes a Json in the layout of the library's dump().
+class JsonWriter {
+ public:
+  static std::string text_of(const Json& json, std::optional<std::size_t> indent) {
+    JsonWriter writer(indent);
+    writer.write(json, 0);
+    return std::move(writer.out_);
+  }
+
+ private:
+  explicit JsonWriter(std::optional<std::size_t> indent) : indent_(indent) {}
+
+  void write(const Json& json, std::size_t depth) {
+    switch (json.kind_) {
+      case Json::Kind::null:
+        out_ += "null";
+        break;
+      case Json::Kind::boolean:
+        out_ += json.bits_ != 0 ? "true" : "false";
+        break;
+      case Json::Kind::integer:
+        out_ += std::to_string(static_cast<std::int64_t>(json.bits_));
+        break;
+      case Json::Kind::unsigned_integer:
+        out_ += std::to_string(json.bits_);
+        break;
+      case Json::Kind::real:
+        write_scalar(json.real_);
+        break;
+      case Json::Kind::string:
+        write_string(json.text_);
+        break;
+      case Json::Kind::array:
+      case Json::Kind::object:
+        write_container(json, depth);
+        break;
+      case Json::Kind::raw:
+        out_ += json.text_;
+        break;
+    }
+  }
+
+  void write_scalar(const nlohmann::json& scalar) {
+    out_ += scalar.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  }
+
+  // Most strings need no escaping, and the library's serializer is slow to set up.
+  void write_string(const std::string& text) {
+    for (const char byte : text) {
+      if (byte < ' ' || byte > '~' || byte == '"' || byte == '\\') return write_scalar(text);
+    }
+    out_.append(1, '"').append(text).append(1, '"');
+  }
+
+  void write_container(const Json& json, std::size_t depth) {
+    out_ += json.is_object() ? '{' : '[';
+    for (std::size_t i = 0; i < json.values_.size(); ++i) {
+      if (i > 0) out_ += ',';
+      break_line(depth + 1);
+      if (json.is_object()) {
+        write_string(json.names_[i]);
+        out_ += indent_ ? ": " : ":";
+      }
+      write(json.values_[i], depth + 1);
+    }
+    if (!json.empty()) break_line(depth);
+    out_ += json.is_object() ? '}' : ']';
+  }
+
+  void break_line(std::size_t depth) {
+    if (indent_) out_.append(1, '\n').append(depth * *indent_, ' ');
+  }
+
+  std::optional<std::size_t> indent_;
+  std::string out_;
+};
+
+namespace {
+
+struct JsonSlip {
+  std::size_t at = 0;  // the byte, from 0
+  std::string_view cause;
+};
+
+// Recognizes common editing mistakes from the byte at which the parser stopped.
+JsonSlip slip_at(std::string_view text, std::size_t at) {
+  const std::size_t last = text.substr(0, at).find_last_not_of(" \t\r\n");
+  const bool is_first = last == std::string_view::npos;
+  if (at == text.size())
+    return is_first ? JsonSlip{0, "it is empty"} : JsonSlip{last + 1, "it ends too early"};
+  const auto begins = [&](auto... one) { return (text.substr(at).starts_with(one) || ...); };
+  if (!is_first && text[last] == ',' && begins(']', '}', ',')) return {last, "a comma too many"};
+  if (begins("//", "/*", '#')) return {at, "JSON has no comments"};
+  if (begins('\'', "“", "”", "„", "‘")) return {at, "quotes must be plain and double"};
+  if (begins("```")) return {at, "a fence of Markdown"};
+  if (begins("NaN", "Infinity")) return {at, "JSON has no such number"};
+  if (begins("\xC2\xA0")) return {at, "a no-break space"};
+  if (!is_first && text[last] == '\\') return {last, "a backslash must be written twice"};
+  if (!is_utf8(text)) return {at, "it must be saved as UTF-8"};
+  return {at, ""};
+}
+
+}  // namespace
+
+Json::Initializer::Initializer(std::string_view name, const char* text)
+    : name_(name),
+      value_(text),
+      convert_([](const void* value) { return Json(static_cast<const char*>(value)); }) {}
+
+Json::Initializer::Initializer(std::string_view name, Json&& value)
+    : name_(name), value_(&value), convert_([](const void* rvalue) {
+        return std::move(*static_cast<Json*>(const_cast<void*>(rvalue)));
+      }) {}
+
+Json::Initializer::Initializer(std::string_view name,
+                               const std::initializer_list<Initializer>& members)
+    : name_(name), value_(&members), convert_(&copy_of<std::initializer_list<Initializer>>) {}
+
+Json::Json() noexcept = default;
+Json::Json(std::nullptr_t) noexcept {}
+Json::Json(std::nullopt_t) noexcept {}
+Json::Json(Kind kind, std::uint64_t bits) noexcept : kind_(kind), bits_(bits) {}
+Json::Json(const char* text) : Json(std::string_view(text)) {}
+Json::Json(std::string_view text) : kind_(Kind::string), text_(text) {}
+Json::Json(const std::string& text) : Json(std::string_view(text)) {}
+Json::Json(const Json& other) = default;
+Json::Json(Json&& other) noexcept = default;
+Json::~Json() = default;
+
+Json::Json(std::initializer_list<Initializer> members) : kind_(Kind::object) {
+  for (const Initializer& one : members) (*this)[one.name_] = one.convert_(one.value_);
+}
+
+// The parameter is a copy, so a value can be replaced by one of its own members.
+Json& Json::operator=(Json other) noexcept {
+  kind_ = other.kind_;
+  bits_ = other.bits_;
+  real_ = other.real_;
+  text_.swap(other.text_);
+  values_.swap(other.values_);
+  names_.swap(other.names_);
+  return *this;
+}
+
+Json Json::object() {
+  Json result(Kind::object, 0);
+  return result;
+}
+
+Json Json::array(std::initializer_list<Json> elements) {
+  Json result(Kind::array, 0);
+  for (const Json& element : elements) result.push_back(element);
+  return result;
+}
+
+Json Json::string_or_null(std::string_view text) {
+  return text.empty() ? Json() : Json(text);
+}
+
+Json Json::raw(std::string serialized) {
+  Json result(Kind::raw, 0);
+  result.text_ = std::move(serialized);
+  return result;
+}
+
+Json Json::fixed(double number, int decimals) {
+  return raw(fmt::format("{:.{}f}", number, decimals));
+}
+
+Json Json::shortest(double number) {
+  return raw(fmt::format("{}", number));
+}
+
+Json Json::parse(std::string_view text) {
+  JsonFault fault;
+  std::optional<Json> json = JsonBuilder::parse(text, JsonBuilder::Mode::lenient, fault);
+  if (!json) throw JsonError("the text " + complaint_with_place(text, fault));
+  return *std::move(json);
+}
+
+std::optional<Json> Json::try_parse(std::string_view text) {
+  JsonFault ignored;
+  return JsonBuilder::parse(text, JsonBuilder::Mode::lenient, ignored);
+}
+
+std::string Json::dump() const {
+  return JsonWriter::text_of(*this, std::nullopt);
+}
+
+std::string Json::dump(std::size_t indent) const {
+  return JsonWriter::text_of(*this, indent);
+}
+
+std::string Json::dump_head(std::string_view array_name) const {
+  expect(Kind::object);
+  std::string text = dump();
+  text.pop_back();
+  return text.append(empty() ? "" : ",").append(Json(array_name).dump()).append(":[");
+}
+
+std::string Json::dump_tail() const {
+  expect(Kind::object);
+  return dump().replace(0, 1, empty() ? "]" : "],");
+}
+
+Json Json::sorted() const {
+  if (is_array()) return array_of(values_, [](const Json& element) { return element.sorted(); });
+  if (!is_object()) return *this;
+  std::map<std::string, std::size_t> indexes;
+  for (std::size_t i = 0; i < names_.size(); ++i) indexes.try_emplace(names_[i], i);
+  Json result = object();
+  for (const auto& [name, index] : indexes) result.add_member(name, values_[index].sorted());
+  return result;
+}
+
+void Json::expect(Kind kind) const {
+  static constexpr std::array names{"null",     "a boolean", "a number",  "a number", "a number",
+                                    "a string", "an array",  "an object", "raw text"};
+  if (kind_ == kind) return;
+  throw JsonError(fmt::format("a JSON value must be {}, but is {}",
+                              names[static_cast<std::size_t>(kind)],
+                              names[static_cast<std::size_t>(kind_)]));
+}
+
+const std::string& Json::as_string() const {
+  expect(Kind::string);
+  return text_;
+}
+
+bool Json::as_bool() const {
+  expect(Kind::boolean);
+  return bits_ != 0;
+}
+
+std::uint64_t Json::as_bits() const {
+  if (is_integer()) return bits_;
+  const double number = as_double();
+  if (!(number >= -0x1p63 && number < 0x1p64)) throw JsonError("a JSON number is out of range");
+  return number < 0 ? static_cast<std::uint64_t>(static_cast<std::int64_t>(number))
+                    : static_cast<std::uint64_t>(number);
+}
+
+double Json::as_double() const {
+  if (is_unsigned()) return static_cast<double>(bits_);
+  if (is_integer()) return static_cast<double>(static_cast<std::int64_t>(bits_));
+  expect(Kind::real);
+  return real_;
+}
+
+const Json* Json::begin() const {
+  return is_array() || is_object() ? values_.data() : this;
+}
+
+const Json* Json::end() const {
+  return begin() + size();
+}
+
+std::size_t Json::size() const {
+  if (is_array() || is_object()) return values_.size();
+  return is_null() ? 0 : 1;
+}
+
+bool Json::empty() const {
+  return begin() == end();
+}
+
+const Json& Json::operator[](std::size_t index) const {
+  return at(index);
+}
+
+Json& Json::operator[](std::size_t index) {
+  return const_cast<Json&>(at(index));
+}
+
+const Json& Json::at(std::size_t index) const {
+  expect(Kind::array);
+  if (index >= size()) throw JsonError(fmt::format("a JSON array has no element {}", index));
+  return values_[index];
+}
+
+const Json& Json::back() const {
+  if (empty()) throw JsonError("an empty JSON value has no last element");
+  return *(end() - 1);
+}
+
+void Json::push_back(Json element) {
+  if (is_null()) kind_ = Kind::array;
+  expect(Kind::array);
+  values_.push_back(std::move(element));
+}
+
+const Json& Json::operator[](std::string_view name) const {
+  return at(name);
+}
+
+Json& Json::operator[](std::string_view name) {
+  if (is_null()) kind_ = Kind::object;
+  expect(Kind::object);
+  const Json* const found = member(name);
+  return found != nullptr ? const_cast<Json&>(*found) : add_member(name, Json());
+}
+
+const Json& Json::at(std::string_view name) const {
+  expect(Kind::object);
+  const Json* const found = member(name);
+  if (found == nullptr) throw JsonError("a JSON object has no member " + in_quotes(name));
+  return *found;
+}
+
+const Json* Json::member(std::string_view name) const {
+  for (std::size_t i = 0; i < names_.size(); ++i) {
+    if (names_[i] == name) return &values_[i];
+  }
+  return nullptr;
+}
+
+bool Json::contains(std::string_view name) const {
+  return member(name) != nullptr;
+}
+
+Json Json::value(std::string_view name, Json fallback) const {
+  expect(Kind::object);
+  if (const Json* const found = member(name)) return *found;
+  return fallback;
+}
+
+std::vector<Json::Item> Json::items() const {
+  if (!is_null()) expect(Kind::object);
+  std::vector<Item> result;
+  result.reserve(names_.size());
+  for (std::size_t i = 0; i < names_.size(); ++i) result.push_back({names_[i], values_[i]});
+  return result;
+}
+
+void Json::erase(std::string_view name) {
+  expect(Kind::object);
+  const Json* const found = member(name);
+  if (found == nullptr) return;
+  const std::ptrdiff_t index = found - values_.data();
+  names_.erase(names_.begin() + index);
+  values_.erase(values_.begin() + index);
+}
+
+Json& Json::add_member(std::string_view name, Json value) {
+  names_.emplace_back(name);
+  values_.push_back(std::move(value));
+  return values_.back();
+}
+
+Json& Json::update(Json other) {
+  if (is_null()) kind_ = Kind::object;
+  expect(Kind::object);
+  other.expect(Kind::object);
+  for (std::size_t i = 0; i < other.names_.size(); ++i) {
+    (*this)[other.names_[i]] = std::move(other.values_[i]);
+  }
+  return *this;
+}
+
+bool Json::equals(const Json& other) const {
+  if (is_number() && other.is_number()) return std::is_eq(compare(other));
+  if (kind_ != other.kind_ || size() != other.size()) return false;
+  for (std::size_t i = 0; i < values_.size(); ++i) {
+    const Json* const counterpart = is_object() ? other.member(names_[i]) : &other.values_[i];
+    if (counterpart == nullptr || !values_[i].equals(*counterpart)) return false;
+  }
+  return bits_ == other.bits_ && text_ == other.text_;
+}
+
+std::partial_ordering Json::compare(const Json& other) const {
+  const std::partial_ordering rounded = as_double() <=> other.as_double();
+  // Two integers that round to the same double have the same sign, so their bits order them.
+  return std::is_eq(rounded) && is_integer() && other.is_integer() ? bits_ <=> other.bits_
+                                                                   : rounded;
+}
+
+std::ostream& Json::print(std::ostream& out) const {
+  return out << dump();
+}
+
+std::optional<Json> parse_strictly(std::string_view text, JsonFault& fault) {
+  return JsonBuilder::parse(text, JsonBuilder::Mode::strict, fault);
+}
+
+std::string complaint_with_place(std::string_view text, const JsonFault& fault) {
+  if (!fault.no_json_at) return fault.complaint;
+  const JsonSlip slip = slip_at(text, std::min(*fault.no_json_at - 1, text.size()));
+  const std::string_view before = text.substr(0, slip.at);
+  const char line_end = text.find('\n') == std::string_view::npos ? '\r' : '\n';
+  return fmt::format("{}; see line {}, column {}{}{}", fault.complaint,
+                     1 + std::count(before.begin(), before.end(), line_end),
+                     1 + columns_of(before.substr(before.rfind(line_end) + 1)),
+                     slip.cause.empty() ? "" : ": ", slip.cause);
+}
+
+}  // namespace dsys
