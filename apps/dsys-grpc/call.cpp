@@ -1,5 +1,7 @@
 #include "apps/dsys-grpc/call.hpp"
 
+#include "common/formats/json.hpp"
+
 #include <fmt/format.h>
 #include <grpcpp/grpcpp.h>
 #include <payments.grpc.pb.h>
@@ -90,7 +92,7 @@ class Payments final : public shop::Payments::Service {
 // Connected already, so that the deadline is spent on attempts.
 std::shared_ptr<grpc::Channel> channel_to(int port, const Plan& plan) {
   grpc::ChannelArguments arguments;
-  arguments.SetServiceConfigJSON(service_config(plan));
+  arguments.SetServiceConfigJSON(service_config(plan).dump());
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   auto channel = grpc::CreateCustomChannel(fmt::format("ipv4:127.0.0.1:{}", port),
                                            grpc::InsecureChannelCredentials(), arguments);
@@ -110,12 +112,16 @@ std::string library_version() {
   return grpc::Version();
 }
 
-std::string service_config(const Plan& plan) {
-  if (plan.attempts == 1) return "{}";  // a policy must allow two at least
-  return fmt::format(R"({{"methodConfig":[{{"name":[{{"service":"shop.Payments"}}],)"
-                     R"("retryPolicy":{{"maxAttempts":{},"retryableStatusCodes":["UNAVAILABLE"],)"
-                     R"("initialBackoff":"0.01s","maxBackoff":"0.1s","backoffMultiplier":2}}}}]}})",
-                     plan.attempts);
+Json service_config(const Plan& plan) {
+  if (plan.attempts == 1) return Json::object();  // a policy must allow two at least
+  const Json service = {{"service", "shop.Payments"}};
+  const Json policy = {{"maxAttempts", plan.attempts},
+                       {"retryableStatusCodes", Json::array({"UNAVAILABLE"})},
+                       {"initialBackoff", "0.01s"},
+                       {"maxBackoff", "0.1s"},
+                       {"backoffMultiplier", 2}};
+  const Json method = {{"name", Json::array({service})}, {"retryPolicy", policy}};
+  return {{"methodConfig", Json::array({method})}};
 }
 
 Outcome charge(const Plan& plan) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "common/core/time.hpp"
+#include "common/formats/json.hpp"
 
 #include <string>
 #include <vector>
@@ -37,7 +38,7 @@ struct Outcome {
 };
 
 std::string library_version();
-std::string service_config(const Plan& plan);
+Json service_config(const Plan& plan);
 
 // Throws, with one line for the user, if the server cannot be started or reached.
 Outcome charge(const Plan& plan);

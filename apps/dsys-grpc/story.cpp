@@ -1,7 +1,8 @@
 #include "apps/dsys-grpc/story.hpp"
 
+#include "common/formats/json.hpp"
+
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <string>
@@ -71,18 +72,21 @@ std::string_view lesson_of(const Outcome& outcome) {
   return outcome.attempts.size() > 1 ? "Each retry carries the same key, so it does no harm." : "";
 }
 
-std::string json_of(const Act& act, const Outcome& outcome) {
-  std::vector<std::string> attempts;
-  attempts.reserve(outcome.attempts.size());
+Json json_of(const Act& act, const Outcome& outcome) {
+  Json attempts = Json::array();
   for (const Attempt& one : outcome.attempts) {
-    attempts.push_back(
-        fmt::format(R"({{"attempt":{},"at_ns":{},"left_ns":{},"charged":{},"status":"{}"}})",
-                    one.number, one.at.count(), one.left.count(), one.has_charged, one.status));
+    attempts.push_back({{"attempt", one.number},
+                        {"at_ns", one.at.count()},
+                        {"left_ns", one.left.count()},
+                        {"charged", one.has_charged},
+                        {"status", one.status}});
   }
-  return fmt::format(
-      R"({{"name":"{}","key":"{}","status":"{}","took_ns":{},"charges":{},"attempts":[{}]}})",
-      act.name, act.plan.key, outcome.status, outcome.took.count(), outcome.charges(),
-      fmt::join(attempts, ","));
+  return {{"name", act.name},
+          {"key", act.plan.key},
+          {"status", outcome.status},
+          {"took_ns", outcome.took.count()},
+          {"charges", outcome.charges()},
+          {"attempts", attempts}};
 }
 
 }  // namespace
@@ -102,11 +106,13 @@ void tell_story(const Plan& plan, screen::Terminal& terminal) {
 }
 
 void print_document(const Plan& plan, screen::Terminal& terminal) {
-  std::vector<std::string> calls;
+  Json calls = Json::array();
   for (const Act& act : acts_of(plan)) calls.push_back(json_of(act, charge(act.plan)));
-  terminal.line(fmt::format(R"({{"grpc":"{}","deadline_ns":{},"service_config":{},"calls":[{}]}})",
-                            library_version(), plan.deadline.count(), service_config(plan),
-                            fmt::join(calls, ",")));
+  const Json document = {{"grpc", library_version()},
+                         {"deadline_ns", plan.deadline.count()},
+                         {"service_config", service_config(plan)},
+                         {"calls", calls}};
+  terminal.line(document.dump());
 }
 
 }  // namespace dsys::rpc

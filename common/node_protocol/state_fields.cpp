@@ -1,6 +1,6 @@
 #include "common/node_protocol/state_fields.hpp"
 
-#include <nlohmann/json.hpp>
+#include "common/formats/json.hpp"
 
 #include <cstddef>
 #include <string_view>
@@ -12,11 +12,9 @@ namespace {
 // and values in turn, and what is not plain as a list with its kind in front.
 class StateWords {
  public:
-  using Json = nlohmann::json;
-
   static void inspect(const Json& state, std::vector<Inspected>& out) {
     if (state.is_object()) {
-      for (const auto& one : state.items()) out.push_back({one.key(), text(one.value(), 0)});
+      for (const auto& [name, value] : state.items()) out.push_back({name, text(value, 0)});
     }
     if (!state.is_array() || state.size() % 2 != 0) return;
     for (std::size_t i = 0; i < state.size(); i += 2) {
@@ -29,13 +27,15 @@ class StateWords {
 
   static std::string text(const Json& value, int depth) {
     if (value.is_null()) return "none";
-    if (value.is_string()) return value.get<std::string>();
-    if (value.is_primitive()) return value.dump();
+    if (value.is_string()) return value.as_string();
+    if (!value.is_array() && !value.is_object()) return value.dump();
     if (depth == depth_max) return "...";
     if (value.is_object()) {
       Json fields = Json::array();
-      for (const auto& one : value.items())
-        fields.insert(fields.end(), {Json(one.key()), one.value()});
+      for (const auto& [name, field] : value.items()) {
+        fields.push_back(name);
+        fields.push_back(field);
+      }
       return "(" + joined(fields, 0, "=", depth) + ")";
     }
     const std::string kind = !value.empty() && value[0].is_string() ? text(value[0], depth) : "";
@@ -81,7 +81,7 @@ class StateWords {
 }  // namespace
 
 void inspect_state(const std::string& json, std::vector<Inspected>& out) {
-  StateWords::inspect(nlohmann::json::parse(json, nullptr, false), out);
+  if (const auto state = Json::try_parse(json)) StateWords::inspect(state->sorted(), out);
 }
 
 }  // namespace dsys::bridge

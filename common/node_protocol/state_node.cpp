@@ -1,11 +1,10 @@
 #include "common/node_protocol/state_node.hpp"
 
+#include "common/formats/json.hpp"
 #include "common/node_protocol/state_fields.hpp"
 #include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
-
-#include <nlohmann/json.hpp>
 
 #include <span>
 
@@ -15,7 +14,7 @@ namespace {
 // The same for equal states, in whatever order their members come.
 std::string state_text(const Datum& state) {
   if (state.is_scalar()) return std::string(state.source());
-  return nlohmann::json::parse(state.source()).dump();
+  return Json::parse(state.source()).sorted().dump();
 }
 
 }  // namespace

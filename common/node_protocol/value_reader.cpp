@@ -1,7 +1,7 @@
 #include "common/node_protocol/value_reader.hpp"
 
 #include "common/core/error.hpp"
-#include "common/formats/strict_json.hpp"
+#include "common/formats/json.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,9 +1,9 @@
 // The lines of the node protocol, both ways: events to a program, its effects back. README.md
-// is their specification.
+// is their specification. For speed, the lines are written directly and not through Json.
 #pragma once
 
-#include "common/node_protocol/value_reader.hpp"
 #include "common/core/context.hpp"
+#include "common/node_protocol/value_reader.hpp"
 
 #include <cstdint>
 #include <optional>

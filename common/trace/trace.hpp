@@ -1,4 +1,5 @@
 // A run as a list of entries that no longer know their protocol, and the forms to print it in.
+// For speed, json_line writes its text directly and builds no Json: it runs for every event.
 #pragma once
 
 #include "common/trace/event.hpp"

@@ -1,8 +1,7 @@
 #include "common/trace/value_text.hpp"
 
 #include "common/core/text.hpp"
-
-#include <nlohmann/json.hpp>
+#include "common/formats/json.hpp"
 
 namespace dsys {
 namespace {
@@ -86,7 +85,7 @@ void append_members(std::string& out, const Value& structure) {
 }  // namespace
 
 std::string json_quoted(std::string_view text) {
-  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return Json(text).dump();
 }
 
 void append_fields_text(std::string& out, const Value& structure) {

@@ -1,6 +1,9 @@
 // Described values as text and as JSON, by the table of their type.
 //
 //   RequestVote term=1 last_log_index=0        {"type":"RequestVote","term":1,"last_log_index":0}
+//
+// This runs for every event, so it appends to a string and builds no Json. To put its output into a
+// document, use Json::raw.
 #pragma once
 
 #include "common/core/type.hpp"
@@ -11,7 +14,7 @@
 
 namespace dsys {
 
-// A JSON string with quotes; bytes that are not UTF-8 are replaced.
+// A JSON string with quotes, for the per-event writers. Bytes that are not UTF-8 are replaced.
 std::string json_quoted(std::string_view text);
 
 // A value as a field shows it. Long lists are cut in texts, never in JSON.

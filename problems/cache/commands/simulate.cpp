@@ -2,15 +2,14 @@
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
+#include "common/formats/json.hpp"
 #include "common/terminal/chart.hpp"
 #include "common/terminal/progress_bar.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
-#include "problems/cache/commands/simulation.hpp"
 #include "problems/cache/commands/commands.hpp"
+#include "problems/cache/commands/simulation.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -243,25 +242,27 @@ void show_csv(const Simulation& simulation, const Measurement& measured,
 
 void show_json(const Simulation& simulation, const Measurement& measured,
                const std::vector<TableRow>& rows, Terminal& terminal) {
-  std::vector<std::string> sizes;
+  const auto ratio_json = [](double ratio) { return Json::fixed(ratio, 6); };
+  Json sizes = Json::array();
   for (std::size_t size = 0; size < simulation.sizes.size(); ++size) {
     const Bound& bound = measured.bounds[size];
     const auto best = best_of(measured, size);
-    sizes.push_back(fmt::format(R"({{"size":{},"capacity":{},"unit":"{}","optimum":{}}})",
-                                json_quoted(simulation.sizes[size].text), bound.capacity,
-                                bound.measure == Measure::bytes ? "bytes" : "entries",
-                                best ? fmt::format("{:.6f}", *best) : "null"));
+    sizes.push_back({{"size", simulation.sizes[size].text},
+                     {"capacity", bound.capacity},
+                     {"unit", bound.measure == Measure::bytes ? "bytes" : "entries"},
+                     {"optimum", best ? ratio_json(*best) : Json()}});
   }
-  std::vector<std::string> policies;
-  policies.reserve(rows.size());
+  Json policies = Json::array();
   for (const TableRow& row : rows) {
-    policies.push_back(fmt::format(R"({{"policy":{},"miss_ratios":[{:.6f}]}})",
-                                   json_quoted(row.name), fmt::join(row.misses, ",")));
+    policies.push_back(
+        {{"policy", row.name}, {"miss_ratios", Json::array_of(row.misses, ratio_json)}});
   }
-  terminal.line(fmt::format(
-      R"({{"requests":{},"reads":{},"keys":{},"sizes":[{}],"policies":[{}]}})", measured.requests,
-      measured.reads, measured.keys == 0 ? "null" : std::to_string(measured.keys),
-      fmt::join(sizes, ","), fmt::join(policies, ",")));
+  const Json document = {{"requests", measured.requests},
+                         {"reads", measured.reads},
+                         {"keys", measured.keys == 0 ? Json() : Json(measured.keys)},
+                         {"sizes", sizes},
+                         {"policies", policies}};
+  terminal.line(document.dump());
 }
 
 // The line of progress is gone before anything else is printed.

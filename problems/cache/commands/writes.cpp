@@ -1,12 +1,11 @@
 // `dsys cache writes`: past the cache, through it, or behind it. How long a user waits, and what is
 // gone when the cache dies; everything is measured in runs of one scenario.
+#include "common/formats/json.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 #include "problems/cache/commands/commands.hpp"
 #include "problems/cache/harness/parts.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -73,14 +72,15 @@ Measured measure(const problem::Alternative& way) {
 
 void compare_writes(const problem::OwnValues& /*values*/, bool json, Terminal& terminal) {
   if (json) {
-    std::vector<std::string> ways;
+    Json ways = Json::array();
     for (const problem::Alternative& way : problem().alternatives) {
       const Measured seen = measure(way);
-      ways.push_back(fmt::format(R"({{"writes":{},"write_ms":{},"read_ms":{},"lost":{}}})",
-                                 json_quoted(way.name), seen.write / 1ms, seen.read / 1ms,
-                                 seen.lost));
+      ways.push_back({{"writes", way.name},
+                      {"write_ms", seen.write / 1ms},
+                      {"read_ms", seen.read / 1ms},
+                      {"lost", seen.lost}});
     }
-    return terminal.line(fmt::format(R"({{"ways":[{}]}})", fmt::join(ways, ",")));
+    return terminal.line(Json{{"ways", ways}}.dump());
   }
   terminal.paragraph(
       "A user writes a row and reads it, ten times. The database is 10 ms away, and once the cache "

@@ -1,8 +1,8 @@
 #include "problems/cap/commands/sides.hpp"
 
 #include "common/core/numbers.hpp"
+#include "common/formats/json.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 #include "problems/cap/harness/participants.hpp"
 
 #include <fmt/format.h>
@@ -234,24 +234,27 @@ void print(const Question& question, const std::vector<Column>& columns, Termina
   terminal.line("  dsys cap break                     stores that promise both");
 }
 
-std::string json_of(const Question& question, const std::vector<Column>& columns) {
-  std::string stores;
+Json json_of(const Question& question, const std::vector<Column>& columns) {
+  Json stores = Json::array();
   for (const Column& one : columns) {
-    std::string answers;
+    Json answers = Json::array();
     for (std::size_t i = 0; i < lines.size(); ++i) {
       const Answer& answer = one.answers[i];
-      answers += fmt::format(
-          R"({}{{"client":"{}","action":"{}","from_ns":{},"outcome":"{}","values":[{}],"wait_ns":{}}})",
-          i == 0 ? "" : ",", lines.at(i).client, enumerator_name(lines.at(i).action),
-          lines.at(i).from.count(), enumerator_name(answer.answered.outcome),
-          fmt::join(answer.answered.values, ","), answer.wait.count());
+      answers.push_back({{"client", to_string(lines.at(i).client)},
+                         {"action", enumerator_name(lines.at(i).action)},
+                         {"from_ns", lines.at(i).from.count()},
+                         {"outcome", enumerator_name(answer.answered.outcome)},
+                         {"values", answer.answered.values},
+                         {"wait_ns", answer.wait.count()}});
     }
-    stores += fmt::format(R"({}{{"mode":"{}","linearizable":{},"answers":[{}]}})",
-                          stores.empty() ? "" : ",", enumerator_name(one.mode), one.is_linearizable,
-                          answers);
+    stores.push_back({{"mode", enumerator_name(one.mode)},
+                      {"linearizable", one.is_linearizable},
+                      {"answers", answers}});
   }
-  return fmt::format(R"({{"replicas":{},"split_ns":{},"heal_ns":{},"stores":[{}]}})",
-                     question.replicas, split_at.count(), heal_at.count(), stores);
+  return {{"replicas", question.replicas},
+          {"split_ns", split_at.count()},
+          {"heal_ns", heal_at.count()},
+          {"stores", stores}};
 }
 
 void show(const OwnValues& values, bool json, Terminal& terminal) {
@@ -262,7 +265,7 @@ void show(const OwnValues& values, bool json, Terminal& terminal) {
       .delay = 1ms * parse_whole("--delay", last_value(values, "delay", "10"), 1, 100)};
   const std::vector<Column> columns{played(Mode::consistent, question),
                                     played(Mode::available, question)};
-  if (json) return terminal.line(json_of(question, columns));
+  if (json) return terminal.line(json_of(question, columns).dump());
   print(question, columns, terminal);
 }
 

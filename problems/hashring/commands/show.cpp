@@ -1,7 +1,7 @@
 #include "problems/hashring/commands/show.hpp"
 
+#include "common/formats/json.hpp"
 #include "common/terminal/colors.hpp"
-#include "common/trace/value_text.hpp"
 #include "problems/hashring/commands/fitting.hpp"
 
 #include <fmt/format.h>
@@ -402,42 +402,44 @@ void tell_next(const Exhibit& exhibit, Terminal& terminal) {
 
 // --- JSON ---
 
-std::string lookup_json(const Lookup& one) {
-  std::vector<std::string> replicas;
-  for (const NodeName& name : one.replicas) replicas.push_back(json_quoted(name));
-  return fmt::format(
-      R"({{"key":{},"position":{},"owner":{},"point":{},"point_position":{},"replicas":[{}]}})",
-      json_quoted(one.key), one.position, json_quoted(one.owner), json_quoted(one.point),
-      one.point_position, fmt::join(replicas, ","));
+Json ratio_json(double ratio) {
+  return Json::fixed(ratio, 6);
 }
 
-std::string change_json(const ChangeFigures& change) {
-  std::vector<std::string> routes;
+Json lookup_json(const Lookup& one) {
+  return {{"key", one.key},
+          {"position", one.position},
+          {"owner", one.owner},
+          {"point", one.point},
+          {"point_position", one.point_position},
+          {"replicas", one.replicas}};
+}
+
+Json change_json(const ChangeFigures& change) {
+  Json routes = Json::array();
   for (const auto& [route, keys] : change.moved.routes) {
-    routes.push_back(fmt::format(R"({{"from":{},"to":{},"keys":{}}})", json_quoted(route.from),
-                                 json_quoted(route.to), keys));
+    routes.push_back({{"from", route.from}, {"to", route.to}, {"keys", keys}});
   }
-  return fmt::format(R"({{"node":{},"keys":{},"moved":{},"fraction":{:.6f},"least":{:.6f},)"
-                     R"("modulo_fraction":{:.6f},"routes":[{}]}})",
-                     json_quoted(change.node), change.moved.keys, change.moved.moved,
-                     change.moved.fraction(), change.least, change.modulo, fmt::join(routes, ","));
+  return {{"node", change.node},
+          {"keys", change.moved.keys},
+          {"moved", change.moved.moved},
+          {"fraction", ratio_json(change.moved.fraction())},
+          {"least", ratio_json(change.least)},
+          {"modulo_fraction", ratio_json(change.modulo)},
+          {"routes", routes}};
 }
 
-// The rest of the document: nothing if the keys were made up.
-std::string counts_json(const Exhibit& exhibit, const std::optional<KeyCounts>& counts) {
-  if (!counts) return "";
-  std::vector<std::string> algorithms;
-  for (std::size_t i = 0; i < counts->nodes.size(); ++i) {
-    algorithms.push_back(fmt::format("{}:[{}]", json_quoted(name_of(all_algorithms[i])),
-                                     fmt::join(counts->nodes[i], ",")));
+// The members that the document has only if the user supplied the keys.
+Json counts_json(const Exhibit& exhibit, const KeyCounts& counts) {
+  Json algorithms = Json::object();
+  for (std::size_t i = 0; i < counts.nodes.size(); ++i) {
+    algorithms[name_of(all_algorithms[i])] = counts.nodes[i];
   }
-  std::vector<std::string> hottest;
-  for (const HotKey& one : counts->hottest) {
-    hottest.push_back(fmt::format(R"({{"key":{},"times":{},"owner":{}}})", json_quoted(one.key),
-                                  one.times, json_quoted(one.owner)));
+  Json hottest = Json::array();
+  for (const HotKey& one : counts.hottest) {
+    hottest.push_back({{"key", one.key}, {"times", one.times}, {"owner", one.owner}});
   }
-  return fmt::format(R"(,"keys":{},"keys_on_nodes":{{{}}},"hottest":[{}])", exhibit.measured.size(),
-                     fmt::join(algorithms, ","), fmt::join(hottest, ","));
+  return {{"keys", exhibit.measured.size()}, {"keys_on_nodes", algorithms}, {"hottest", hottest}};
 }
 
 }  // namespace
@@ -461,22 +463,26 @@ void show(const Exhibit& exhibit, Terminal& terminal) {
 
 void show_json(const Exhibit& exhibit, Terminal& terminal) {
   const Figures figures = measure(exhibit, ring_of(exhibit));
-  std::vector<std::string> nodes;
+  Json nodes = Json::array();
   for (const NodeFigures& one : figures.nodes) {
-    nodes.push_back(fmt::format(
-        R"({{"name":{},"weight":{},"points":{},"share":{:.6f},"fair_share":{:.6f}}})",
-        json_quoted(one.member.name), one.member.weight, one.points, one.share, one.fair));
+    nodes.push_back({{"name", one.member.name},
+                     {"weight", one.member.weight},
+                     {"points", one.points},
+                     {"share", ratio_json(one.share)},
+                     {"fair_share", ratio_json(one.fair)}});
   }
-  std::vector<std::string> lookups;
-  for (const Lookup& one : figures.lookups) lookups.push_back(lookup_json(one));
-  terminal.line(fmt::format(
-      R"({{"problem":"hashring","algorithm":{},"virtual_nodes":{},"nodes":[{}],)"
-      R"("relative_deviation":{:.6f},"max_over_mean":{:.6f},"theory":{:.6f},"lookups":[{}],)"
-      R"("join":{},"leave":{}{}}})",
-      json_quoted(name_of(exhibit.algorithm)), exhibit.virtual_nodes, fmt::join(nodes, ","),
-      figures.balance.relative_deviation, figures.balance.max_over_mean, figures.theory,
-      fmt::join(lookups, ","), change_json(figures.join),
-      figures.leave ? change_json(*figures.leave) : "null", counts_json(exhibit, figures.counts)));
+  Json document = {{"problem", "hashring"},
+                   {"algorithm", name_of(exhibit.algorithm)},
+                   {"virtual_nodes", exhibit.virtual_nodes},
+                   {"nodes", nodes},
+                   {"relative_deviation", ratio_json(figures.balance.relative_deviation)},
+                   {"max_over_mean", ratio_json(figures.balance.max_over_mean)},
+                   {"theory", ratio_json(figures.theory)},
+                   {"lookups", Json::array_of(figures.lookups, lookup_json)},
+                   {"join", change_json(figures.join)},
+                   {"leave", figures.leave ? change_json(*figures.leave) : Json()}};
+  if (figures.counts) document.update(counts_json(exhibit, *figures.counts));
+  terminal.line(document.dump());
 }
 
 }  // namespace dsys::hashring

@@ -1,12 +1,11 @@
 #include "problems/loadbalancer/commands/show.hpp"
 
+#include "common/formats/json.hpp"
 #include "common/terminal/chart.hpp"
 #include "common/terminal/progress_bar.hpp"
-#include "common/trace/value_text.hpp"
 #include "problems/loadbalancer/commands/theory.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -228,19 +227,26 @@ void show_table(const std::vector<Row>& rows, Terminal& terminal) {
 }
 
 void show_json(const Exhibit& exhibit, const std::vector<Row>& rows, Terminal& terminal) {
-  std::vector<std::string> texts;
+  Json policies = Json::array();
   for (const Row& row : rows) {
     const Outcome& one = row.outcome;
-    texts.push_back(fmt::format(
-        R"({{"policy":{},"load":{:.2f},"requests":[{}],"mean_ns":{},"theory_ns":{},"median_ns":{},)"
-        R"("p99_ns":{},"p999_ns":{},"errors":{},"longest_queue":{},"fairness":{:.4f}}})",
-        json_quoted(row.policy->name), row.load, fmt::join(one.requests, ","), one.mean.count(),
-        row.expected ? std::to_string(row.expected->count()) : "null", one.median.count(),
-        one.p99.count(), one.p999.count(), one.errors, one.longest_queue, one.fairness));
+    policies.push_back({{"policy", row.policy->name},
+                        {"load", Json::fixed(row.load, 2)},
+                        {"requests", one.requests},
+                        {"mean_ns", one.mean.count()},
+                        {"theory_ns", row.expected ? Json(row.expected->count()) : Json()},
+                        {"median_ns", one.median.count()},
+                        {"p99_ns", one.p99.count()},
+                        {"p999_ns", one.p999.count()},
+                        {"errors", one.errors},
+                        {"longest_queue", one.longest_queue},
+                        {"fairness", Json::fixed(one.fairness, 4)}});
   }
-  terminal.line(fmt::format(R"({{"seed":{},"backends":{},"seconds":{},"policies":[{}]}})",
-                            exhibit.question.seed, exhibit.question.weights.size(),
-                            exhibit.question.length / 1s, fmt::join(texts, ",")));
+  const Json document = {{"seed", exhibit.question.seed},
+                         {"backends", exhibit.question.weights.size()},
+                         {"seconds", exhibit.question.length / 1s},
+                         {"policies", policies}};
+  terminal.line(document.dump());
 }
 
 }  // namespace

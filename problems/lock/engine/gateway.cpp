@@ -1,8 +1,12 @@
 #include "problems/lock/engine/gateway.hpp"
 
+#include "common/formats/json.hpp"
+
 #include <fmt/format.h>
 
 #include <cctype>
+#include <optional>
+#include <string>
 #include <vector>
 
 namespace dsys::lock {
@@ -16,6 +20,7 @@ std::string in_capitals(auto choice) {
   return name;
 }
 
+// The gateway expects 64-bit integers as strings.
 struct RequestWriter {
   using Request = std::optional<GatewayRequest>;
 
@@ -23,76 +28,78 @@ struct RequestWriter {
   LeaseId granted = 0;
 
   Request operator()(const LeaseGrantRequest& request) const {
-    return {{"lease/grant",
-             fmt::format(R"({{"ID":"{}","TTL":"{}"}})", space.lease(granted), request.ttl)}};
+    return post("lease/grant", lease(granted).update({{"TTL", std::to_string(request.ttl)}}));
   }
   Request operator()(const LeaseKeepAliveRequest& request) const {
-    return {{"lease/keepalive", lease(request.id)}};
+    return post("lease/keepalive", lease(request.id));
   }
   Request operator()(const LeaseRevokeRequest& request) const {
-    return {{"lease/revoke", lease(request.id)}};
+    return post("lease/revoke", lease(request.id));
   }
-  Request operator()(const RangeRequest& request) const { return {{"kv/range", range(request)}}; }
-  Request operator()(const PutRequest& request) const { return {{"kv/put", put(request)}}; }
+  Request operator()(const RangeRequest& request) const { return post("kv/range", range(request)); }
+  Request operator()(const PutRequest& request) const { return post("kv/put", put(request)); }
   Request operator()(const DeleteRangeRequest& request) const {
-    return {{"kv/deleterange", removal(request)}};
+    return post("kv/deleterange", keys(request));
   }
   Request operator()(const TxnRequest& request) const {
-    return {{"kv/txn",
-             fmt::format(R"({{"compare":[{}],"success":[{}],"failure":[{}]}})",
-                         list(request.compare), list(request.success), list(request.failure))}};
+    return post("kv/txn", {{"compare", list(request.compare)},
+                           {"success", list(request.success)},
+                           {"failure", list(request.failure)}});
   }
   Request operator()(const WatchCreateRequest& request) const {
-    return {
-        {"watch", fmt::format(R"({{"create_request":{{{},"start_revision":"{}"}}}})",
-                              space.keys(request.key, request.range_end), request.start_revision)}};
+    Json watch = keys(request);
+    watch["start_revision"] = std::to_string(request.start_revision);
+    return post("watch", {{"create_request", watch}});
   }
   Request operator()(const auto& /*other*/) const { return std::nullopt; }
 
-  std::string lease(LeaseId id) const { return fmt::format(R"({{"ID":"{}"}})", space.lease(id)); }
-  std::string range(const auto& request) const {
-    return fmt::format(
-        R"({{{},"limit":"{}","sort_order":"{}","sort_target":"{}","max_create_revision":"{}"}})",
-        space.keys(request.key, request.range_end), request.limit, in_capitals(request.sort_order),
-        in_capitals(request.sort_target), request.max_create_revision);
+  static Request post(const char* path, const Json& body) { return {{path, body.dump()}}; }
+
+  Json lease(LeaseId id) const { return {{"ID", std::to_string(space.lease(id))}}; }
+  Json keys(const auto& request) const { return space.keys(request.key, request.range_end); }
+  Json range(const auto& request) const {
+    return keys(request).update(
+        {{"limit", std::to_string(request.limit)},
+         {"sort_order", in_capitals(request.sort_order)},
+         {"sort_target", in_capitals(request.sort_target)},
+         {"max_create_revision", std::to_string(request.max_create_revision)}});
   }
-  std::string put(const auto& request) const {
-    return fmt::format(R"({{{},"value":"{}","lease":"{}"}})", space.keys(request.key),
-                       live::base64(request.value), space.lease(request.lease));
-  }
-  std::string removal(const auto& request) const {
-    return "{" + space.keys(request.key, request.range_end) + "}";
+  Json put(const auto& request) const {
+    return space.keys(request.key)
+        .update({{"value", live::base64(request.value)},
+                 {"lease", std::to_string(space.lease(request.lease))}});
   }
 
-  std::string list(const auto& all) const {
-    std::string json;
-    for (const auto& one : all) json += (json.empty() ? "" : ",") + element(one);
+  Json list(const auto& all) const {
+    Json json = Json::array();
+    for (const auto& one : all) json.push_back(element(one));
     return json;
   }
-  std::string element(const RequestOp& one) const {
-    return fmt::format(R"({{"request_{}":{}}})", enumerator_name(one.request),
-                       one.request == RequestKind::range ? range(one)
-                       : one.request == RequestKind::put ? put(one)
-                                                         : removal(one));
+  Json element(const RequestOp& one) const {
+    return {{fmt::format("request_{}", enumerator_name(one.request)),
+             one.request == RequestKind::range ? range(one)
+             : one.request == RequestKind::put ? put(one)
+                                               : keys(one)}};
   }
-  std::string element(const Compare& one) const {
-    return fmt::format(R"({{{},"target":"{}","result":"{}",{}}})", space.keys(one.key),
-                       in_capitals(one.target), in_capitals(one.result), target(one));
+  Json element(const Compare& one) const {
+    return space.keys(one.key)
+        .update({{"target", in_capitals(one.target)}, {"result", in_capitals(one.result)}})
+        .update(target(one));
   }
-  std::string target(const Compare& one) const {
+  Json target(const Compare& one) const {
     switch (one.target) {
       case CompareTarget::version:
-        return fmt::format(R"("version":"{}")", one.version);
+        return {{"version", std::to_string(one.version)}};
       case CompareTarget::create:
-        return fmt::format(R"("create_revision":"{}")", one.create_revision);
+        return {{"create_revision", std::to_string(one.create_revision)}};
       case CompareTarget::mod:
-        return fmt::format(R"("mod_revision":"{}")", one.mod_revision);
+        return {{"mod_revision", std::to_string(one.mod_revision)}};
       case CompareTarget::value:
-        return fmt::format(R"("value":"{}")", live::base64(one.value));
+        return {{"value", live::base64(one.value)}};
       case CompareTarget::lease:
         break;
     }
-    return fmt::format(R"("lease":"{}")", space.lease(one.lease));
+    return {{"lease", std::to_string(space.lease(one.lease))}};
   }
 };
 

@@ -1,9 +1,9 @@
 #include "problems/lock/engine/store_adapter.hpp"
 
+#include "common/formats/json.hpp"
 #include "problems/lock/engine/gateway.hpp"
 
-#include <fmt/format.h>
-
+#include <string>
 #include <utility>
 
 namespace dsys::lock {
@@ -92,9 +92,9 @@ void StoreSeat::hear_changes(Time now) {
   if (changes_ == nullptr) {
     if (now < watch_again_at_) return;
     watch_again_at_ = now + short_while;
-    changes_ =
-        etcd_.call("watch", fmt::format(R"({{"create_request":{{{},"start_revision":"{}"}}}})",
-                                        etcd_.space().all_keys(), witness_.seen() + 1));
+    Json watch = etcd_.space().all_keys();
+    watch["start_revision"] = std::to_string(witness_.seen() + 1);
+    changes_ = etcd_.call("watch", Json{{"create_request", watch}}.dump());
   }
   changes_->take([&](const Datum& said) {
     const WatchResponse news = watch_response_in(etcd_.space(), said);
@@ -120,15 +120,14 @@ void StoreSeat::do_chores(LockContext& context) {
   if (habits_.forgets_at_once && compacted_ < witness_.told()) {
     compacted_ = witness_.told();
     context.note("forgets what changed before revision {}", compacted_);
-    chore_ = etcd_.call("kv/compaction", fmt::format(R"({{"revision":"{}"}})", compacted_));
+    chore_ = etcd_.call("kv/compaction", Json{{"revision", std::to_string(compacted_)}}.dump());
   }
   // The revisions of others never come by our watch. A put of our own shows that it is past them.
   if (!habits_.is_shared || answers_.empty()) return;
   Answer& oldest = answers_.front();
   if (oldest.rests_on <= witness_.seen() || context.now() - oldest.since < short_while) return;
   oldest.since = context.now();
-  chore_ =
-      etcd_.call("kv/put", fmt::format(R"({{"key":"{}"}})", live::base64(etcd_.space().prefix)));
+  chore_ = etcd_.call("kv/put", Json{{"key", live::base64(etcd_.space().prefix)}}.dump());
 }
 
 }  // namespace dsys::lock

@@ -3,10 +3,10 @@
 // runs.
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
+#include "common/formats/json.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
-#include "problems/queue/harness/participants.hpp"
 #include "problems/queue/commands/commands.hpp"
+#include "problems/queue/harness/participants.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -146,11 +146,9 @@ std::string in_words(const Fates& fates) {
   return words.empty() ? "each once" : fmt::format("{}", fmt::join(words, ", "));
 }
 
-std::string in_json(const Way& way, const CrashPoint& point, const Fates& fates) {
-  return fmt::format(
-      R"({{"delivery":{},"crash":{},"records":{},"lost":{},"repeated":{},"disordered":{}}})",
-      json_quoted(way.name), json_quoted(point.name), records_made, fates.lost, fates.repeated,
-      fates.disordered);
+Json in_json(const Way& way, const CrashPoint& point, const Fates& fates) {
+  return {{"delivery", way.name}, {"crash", point.name},        {"records", records_made},
+          {"lost", fates.lost},   {"repeated", fates.repeated}, {"disordered", fates.disordered}};
 }
 
 // --- The question ---
@@ -171,13 +169,13 @@ void deliver(const OwnValues& values, bool json, Terminal& terminal) {
   const std::vector<CrashPoint> points = points_of(last_value(values, "crash", ""));
   const std::vector<Way> ways = all_ways();
   if (json) {
-    std::vector<std::string> runs;
+    Json runs = Json::array();
     for (const Way& way : ways) {
       for (const CrashPoint& point : points) {
         runs.push_back(in_json(way, point, played(way, point, seed)));
       }
     }
-    return terminal.line(fmt::format(R"({{"seed":{},"runs":[{}]}})", seed, fmt::join(runs, ",")));
+    return terminal.line(Json{{"seed", seed}, {"runs", runs}}.dump());
   }
   terminal.paragraph(fmt::format(
       "{} records, and the consumer dies at the fourth. Another one goes on.", records_made));

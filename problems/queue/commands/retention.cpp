@@ -1,10 +1,10 @@
 // `dsys queue retention`: the same records under each way to get rid of old ones, what is still
 // there, and where a group goes on that was away.
 #include "common/core/numbers.hpp"
+#include "common/formats/json.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
-#include "problems/queue/commands/segments.hpp"
 #include "problems/queue/commands/commands.hpp"
+#include "problems/queue/commands/segments.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -89,14 +89,11 @@ std::string in_segments(const SegmentedLog& log) {
   return fmt::format("{}", fmt::join(all, " | "));
 }
 
-std::string in_json(const Kept& kept, Offset committed) {
-  std::vector<std::string> segments;
-  for (const Segment& one : kept.log.segments()) {
-    segments.push_back(fmt::format("[{}]", fmt::join(offsets_of(one), ",")));
-  }
-  return fmt::format(R"({{"keeps":{},"segments":[{}],"log_start":{},"resumes_at":{}}})",
-                     json_quoted(kept.name), fmt::join(segments, ","), kept.log.start(),
-                     resumes_at(kept.log, committed));
+Json in_json(const Kept& kept, Offset committed) {
+  return {{"keeps", kept.name},
+          {"segments", Json::array_of(kept.log.segments(), offsets_of)},
+          {"log_start", kept.log.start()},
+          {"resumes_at", resumes_at(kept.log, committed)}};
 }
 
 void retain(const OwnValues& values, bool json, Terminal& terminal) {
@@ -107,11 +104,9 @@ void retain(const OwnValues& values, bool json, Terminal& terminal) {
       parse_whole("--committed", last_value(values, "committed", "3"), 0, hourly_records);
   const std::vector<Kept> ways = each_way(hours, kilobytes);
   if (json) {
-    std::vector<std::string> all;
-    all.reserve(ways.size());
-    for (const Kept& one : ways) all.push_back(in_json(one, committed));
-    return terminal.line(
-        fmt::format(R"({{"committed":{},"logs":[{}]}})", committed, fmt::join(all, ",")));
+    Json logs = Json::array();
+    for (const Kept& one : ways) logs.push_back(in_json(one, committed));
+    return terminal.line(Json{{"committed", committed}, {"logs", logs}}.dump());
   }
   terminal.paragraph(
       fmt::format("A partition got {} records of 1 KB, one an hour, {} to a segment. A group has "

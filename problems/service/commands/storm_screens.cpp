@@ -1,5 +1,7 @@
 #include "problems/service/commands/storm_screens.hpp"
 
+#include "common/formats/json.hpp"
+
 #include <fmt/format.h>
 
 #include <cstdint>
@@ -239,24 +241,19 @@ void print_rescue(const Question& question, const std::vector<Row>& rows, Termin
   terminal.labelled("In theory  ", threshold_text(question));
 }
 
-std::string tally_json(const Tally& tally) {
-  return fmt::format(R"({{"users":{},"answered":{},"calls":{}}})", tally.users, tally.answered,
-                     tally.calls);
+Json tally_json(const Tally& tally) {
+  return {{"users", tally.users}, {"answered", tally.answered}, {"calls", tally.calls}};
 }
 
-std::string row_json(const Incident& incident, const Row& row) {
-  std::string seconds;
-  for (const Tally& one : row.record.seconds) {
-    if (!seconds.empty()) seconds += ',';
-    seconds += tally_json(one);
-  }
+Json row_json(const Incident& incident, const Row& row) {
   const std::optional<int> wait = back(incident, row);
-  return fmt::format(R"({{"name":"{}","before":{},"during":{},"after":{},"back_after_ns":{},)"
-                     R"("queue_at_end":{},"seconds":[{}]}})",
-                     row.name, tally_json(row.record.sum(0, fault_second)),
-                     tally_json(during(incident, row)), tally_json(after(incident, row)),
-                     wait ? fmt::format("{}", *wait * 1s / 1ns) : "null", row.record.queue_at_end,
-                     seconds);
+  return {{"name", row.name},
+          {"before", tally_json(row.record.sum(0, fault_second))},
+          {"during", tally_json(during(incident, row))},
+          {"after", tally_json(after(incident, row))},
+          {"back_after_ns", wait ? Json(*wait * 1s / 1ns) : Json()},
+          {"queue_at_end", row.record.queue_at_end},
+          {"seconds", Json::array_of(row.record.seconds, tally_json)}};
 }
 
 }  // namespace
@@ -274,17 +271,20 @@ void print_screen(const Question& question, const std::vector<Row>& rows, Termin
 
 void print_json(const Question& question, const std::vector<Row>& rows, Terminal& terminal) {
   const Incident& incident = question.incident;
-  std::string systems;
-  for (const Row& row : rows) {
-    if (!systems.empty()) systems += ',';
-    systems += row_json(incident, row);
-  }
-  terminal.line(fmt::format(
-      R"({{"seed":{},"capacity":{},"load_percent":{},"left_percent":{},"fault_ns":{},"heal_ns":{},)"
-      R"("tries":{},"layers":{},"budget_percent":{},"amplification":{},"systems":[{}]}})",
-      incident.seed, capacity, incident.load_percent, incident.left_percent,
-      fault_second * 1s / 1ns, incident.heal_second() * 1s / 1ns, question.naive.tries,
-      question.naive.layers, question.budget_percent, amplification(question.naive), systems));
+  Json systems = Json::array();
+  for (const Row& row : rows) systems.push_back(row_json(incident, row));
+  const Json document = {{"seed", incident.seed},
+                         {"capacity", capacity},
+                         {"load_percent", incident.load_percent},
+                         {"left_percent", incident.left_percent},
+                         {"fault_ns", fault_second * 1s / 1ns},
+                         {"heal_ns", incident.heal_second() * 1s / 1ns},
+                         {"tries", question.naive.tries},
+                         {"layers", question.naive.layers},
+                         {"budget_percent", question.budget_percent},
+                         {"amplification", amplification(question.naive)},
+                         {"systems", systems}};
+  terminal.line(document.dump());
 }
 
 void print_csv(const std::vector<Row>& rows, Terminal& terminal) {

@@ -2,14 +2,14 @@
 
 #include "common/core/dispatch.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "problems/service/engine/wire.hpp"
 #include "problems/service/properties/checkers.hpp"
-
-#include <fmt/format.h>
 
 #include <chrono>
 #include <iterator>
 #include <optional>
+#include <string>
 
 namespace dsys::service {
 
@@ -60,9 +60,11 @@ void RegistrySeat::handle(ServiceContext& context, NodeId from, const Registrati
 // Of several that are asked for the first is used; the others expire without a key.
 void RegistrySeat::grant(NodeId from, Tenant& tenant) {
   const std::int64_t lease = etcd_.next_lease();
-  const std::string request =
-      fmt::format(R"({{"ID":"{}","TTL":"{}"}})", etcd_.space().lease(lease),
-                  std::chrono::ceil<std::chrono::seconds>(tenancy_.lease).count());
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(tenancy_.lease).count();
+  const std::string request = Json{
+      {"ID", std::to_string(etcd_.space().lease(lease))},
+      {"TTL",
+       std::to_string(seconds)}}.dump();
   ask("lease/grant", request, [this, from, lease, &tenant](auto& context, const Datum& said) {
     const Duration ttl = live::number_in(said, "TTL") * 1s;
     if (ttl <= 0s || tenant.lease != 0 || tenant.has_left) return;
@@ -111,7 +113,7 @@ void RegistrySeat::handle(ServiceContext& context, NodeId from, const Deregistra
 }
 
 std::string RegistrySeat::lease_request(const Tenant& tenant) const {
-  return fmt::format(R"({{"ID":"{}"}})", etcd_.space().lease(tenant.lease));
+  return Json{{"ID", std::to_string(etcd_.space().lease(tenant.lease))}}.dump();
 }
 
 // --- Others look for them ---

@@ -1,8 +1,9 @@
 #include "problems/service/engine/wire.hpp"
 
-#include <fmt/format.h>
+#include "common/formats/json.hpp"
 
 #include <algorithm>
+#include <string>
 #include <vector>
 
 namespace dsys::service {
@@ -11,8 +12,7 @@ namespace {
 constexpr Revision revision_max = INT64_MAX - 1;  // etcd's have a sign, and a watch names the next
 
 // Those of a service whose ids follow this one.
-std::string keys_after(const live::EtcdSpace& space, std::string_view service,
-                       const InstanceId& id) {
+Json keys_after(const live::EtcdSpace& space, std::string_view service, const InstanceId& id) {
   std::string end = key_of(service, "");
   ++end.back();
   return space.keys(key_of(service, id) + '\0', end);
@@ -54,20 +54,22 @@ InstanceId id_in_key(std::string_view key) {
 
 std::string put_request(const live::EtcdSpace& space, const Registration& registration,
                         std::int64_t lease) {
-  return fmt::format(R"({{{},"value":"{}","lease":"{}"}})",
-                     space.keys(key_of(registration.service, registration.instance.id)),
-                     live::base64(to_string(registration.instance.address)), space.lease(lease));
+  Json request = space.keys(key_of(registration.service, registration.instance.id));
+  request["value"] = live::base64(to_string(registration.instance.address));
+  request["lease"] = std::to_string(space.lease(lease));
+  return request.dump();
 }
 
 std::string range_request(const live::EtcdSpace& space, const Lookup& lookup) {
-  return fmt::format(R"({{{},"revision":"{}","limit":"{}"}})",
-                     keys_after(space, lookup.service, lookup.after),
-                     std::min(lookup.revision, revision_max), lookup.limit);
+  Json request = keys_after(space, lookup.service, lookup.after);
+  request["revision"] = std::to_string(std::min(lookup.revision, revision_max));
+  request["limit"] = std::to_string(lookup.limit);
+  return request.dump();
 }
 
-std::string watch_request(std::string_view keys, Revision after) {
-  return fmt::format(R"({{"create_request":{{{},"start_revision":"{}"}}}})", keys,
-                     after == 0 ? 0 : std::min(after, revision_max) + 1);
+std::string watch_request(Json keys, Revision after) {
+  keys["start_revision"] = std::to_string(after == 0 ? 0 : std::min(after, revision_max) + 1);
+  return Json{{"create_request", keys}}.dump();
 }
 
 std::string watch_request(const live::EtcdSpace& space, const Watch& watch) {

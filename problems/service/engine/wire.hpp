@@ -3,6 +3,7 @@
 #pragma once
 
 #include "common/engines/etcd.hpp"
+#include "common/formats/json.hpp"
 #include "problems/service/messages.hpp"
 
 #include <cstdint>
@@ -19,7 +20,7 @@ std::string put_request(const live::EtcdSpace& space, const Registration& regist
                         std::int64_t lease);
 std::string range_request(const live::EtcdSpace& space, const Lookup& lookup);
 // Of what happens to these keys after that revision; 0: from now on.
-std::string watch_request(std::string_view keys, Revision after);
+std::string watch_request(Json keys, Revision after);
 std::string watch_request(const live::EtcdSpace& space, const Watch& watch);
 
 // Instances or Compacted; nothing if etcd has failed.

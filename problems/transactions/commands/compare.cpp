@@ -2,11 +2,11 @@
 // side. Everything is counted from what happens in the runs.
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
+#include "common/formats/json.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
-#include "problems/transactions/harness/participants.hpp"
 #include "problems/transactions/commands/bill.hpp"
 #include "problems/transactions/commands/commands.hpp"
+#include "problems/transactions/harness/participants.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -197,20 +197,21 @@ void print_situation(const Situation& situation, const Question& question, Termi
   terminal.line();
 }
 
-std::string situation_json(const Situation& situation, const Question& question) {
-  std::string protocols;
+Json situation_json(const Situation& situation, const Question& question) {
+  Json protocols = Json::object();
   for (const Column& one : played(situation, question)) {
-    std::vector<std::string> violated;
-    for (const Harm& harm : one.violated) violated.push_back(json_quoted(harm.property));
-    protocols += fmt::format(
-        R"({}{}:{{"committed":{},"aborted":{},"broken_reads":{},"messages":{},"forced_writes":{},)"
-        R"("longest_wait_ns":{},"longest_hold_ns":{},"violated":[{}]}})",
-        protocols.empty() ? "" : ",", json_quoted(one.protocol), one.bill.committed,
-        one.bill.aborted, one.bill.broken_reads, one.bill.messages, one.bill.forced_writes,
-        one.bill.longest_wait.count(), one.bill.longest_hold.count(), fmt::join(violated, ","));
+    Json violated = Json::array();
+    for (const Harm& harm : one.violated) violated.push_back(harm.property);
+    protocols[one.protocol] = {{"committed", one.bill.committed},
+                               {"aborted", one.bill.aborted},
+                               {"broken_reads", one.bill.broken_reads},
+                               {"messages", one.bill.messages},
+                               {"forced_writes", one.bill.forced_writes},
+                               {"longest_wait_ns", one.bill.longest_wait.count()},
+                               {"longest_hold_ns", one.bill.longest_hold.count()},
+                               {"violated", violated}};
   }
-  return fmt::format(R"({{"title":{},"protocols":{{{}}}}})", json_quoted(situation.title),
-                     protocols);
+  return {{"title", situation.title}, {"protocols", protocols}};
 }
 
 // --- The question ---
@@ -254,11 +255,11 @@ void compare(const OwnValues& values, bool json, Terminal& terminal) {
   question.transfer = transfer_of(last_value(values, "transfer", ""), question.participants);
   const std::vector<Situation> all = situations(question);
   if (json) {
-    std::vector<std::string> rows;
-    rows.reserve(all.size());
+    Json rows = Json::array();
     for (const Situation& one : all) rows.push_back(situation_json(one, question));
-    return terminal.line(fmt::format(R"({{"seed":{},"participants":{},"situations":[{}]}})",
-                                     question.seed, question.participants, fmt::join(rows, ",")));
+    const Json document = {
+        {"seed", question.seed}, {"participants", question.participants}, {"situations", rows}};
+    return terminal.line(document.dump());
   }
   terminal.paragraph(fmt::format(
       "One transfer among {} participants by each protocol. Messages take {}, a forced write {}.",

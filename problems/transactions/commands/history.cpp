@@ -4,10 +4,10 @@
 // transfers are in it, and no two of them leave the same one.
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
+#include "common/formats/json.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
-#include "problems/transactions/harness/participants.hpp"
 #include "problems/transactions/commands/commands.hpp"
+#include "problems/transactions/harness/participants.hpp"
 
 #include <fmt/format.h>
 
@@ -102,14 +102,14 @@ class Recorder final : public Observer {
           begun_.begin()->first, to_string(run_length)));
     }
     for (const Record& one : records_) {
-      std::string values;
+      Json values = Json::array();
       for (const Operation& operation : one.operations) {
-        values += fmt::format(R"({}["{}","a1 of {}",{}])", values.empty() ? "" : ",",
-                              operation.name, operation.participant,
-                              operation.amount ? fmt::to_string(*operation.amount) : "null");
+        const std::string account = "a1 of " + to_string(operation.participant);
+        values.push_back(Json::array({operation.name, account, operation.amount}));
       }
-      terminal.line(fmt::format(R"({{"process":{},"type":"{}","f":"txn","value":[{}]}})",
-                                one.process, one.type, values));
+      const Json record = {
+          {"process", one.process}, {"type", one.type}, {"f", "txn"}, {"value", values}};
+      terminal.line(record.dump());
     }
   }
 
