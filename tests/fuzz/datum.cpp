@@ -1,7 +1,7 @@
 // Values of histories, in EDN or in JSON as the build says, and lines of programs.
+#include "common/formats/json.hpp"
 #include "common/formats/json_view.hpp"
 #include "common/node_protocol/value_reader.hpp"
-#include "common/formats/strict_json.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 #include <string>

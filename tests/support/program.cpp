@@ -1,14 +1,16 @@
 #include "tests/support/program.hpp"
 
+#include "common/formats/json.hpp"
+
 #include <doctest/doctest.h>
 #include <sys/wait.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 #include <sstream>
 
 namespace dsys {
@@ -44,14 +46,15 @@ Json parsed(const std::string& words) {
   CAPTURE(words);
   const Ran ran = run_dsys(words);
   CAPTURE(ran.err);
-  Json document = Json::parse(ran.out, nullptr, false);
-  REQUIRE_FALSE(document.is_discarded());
-  return document;
+  const std::optional<Json> document = Json::try_parse(ran.out);
+  REQUIRE(document.has_value());
+  return *document;
 }
 
 Json explored_counts(const std::string& words) {
   const Json one = parsed("raft check --json --explore " + words)["explorations"][0];
-  return {one["states"], one["transitions"], one["steps"].size(), one["end"], one["violation"]};
+  return Json::array(
+      {one["states"], one["transitions"], one["steps"].size(), one["end"], one["violation"]});
 }
 
 bool has(const std::string& text, std::string_view part) {

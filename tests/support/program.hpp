@@ -1,16 +1,13 @@
 // Runs the program as a user does, through a shell.
 #pragma once
 
+#include "common/formats/json.hpp"
 #include "tests/support/paths.hpp"
-
-#include <nlohmann/json_fwd.hpp>
 
 #include <string>
 #include <string_view>
 
 namespace dsys {
-
-using Json = nlohmann::json;
 
 // Its path, for commands in which it starts itself.
 inline const std::string program = program_path;

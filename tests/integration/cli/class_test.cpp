@@ -1,8 +1,8 @@
 // A class, as it lies in a teacher's folder. Its programs are this one, behind the protocol.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <string>
 
@@ -77,7 +77,7 @@ TEST_CASE("a class is written for spreadsheets, JUnit, Gradescope and programs")
   REQUIRE(json["students"].size() == 7);
   CHECK(json["students"][2]["grade"]["score"] == 20);
   CHECK(json["students"][4]["status"] == "not_gradable");
-  CHECK(json["mistakes"][0]["students"] == Json{"=1+1", "Ben, \"B\""});
+  CHECK(json["mistakes"][0]["students"] == Json::array({"=1+1", "Ben, \"B\""}));
 }
 
 TEST_CASE("a report has the story, and a replay that works in the student's folder") {

@@ -1,9 +1,9 @@
 // What the program says about itself: its version, what Tab offers, its man pages. Real shells
 // press Tab in tests/integration/packages/press_tab.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <sstream>
 #include <string>
@@ -52,7 +52,7 @@ TEST_CASE("completion offers the verbs and options of histories") {
 TEST_CASE("completion offers every scenario and flaw that the list has") {
   const Json listed = parsed("raft list --json");
   Offered scenarios;
-  for (const Json& one : listed.at("scenarios")) scenarios.push_back(one.at("name"));
+  for (const Json& one : listed.at("scenarios")) scenarios.push_back(one.at("name").as_string());
   CHECK(offered_after("raft demo --scenario ''") == scenarios);
   CHECK(offered_after("raft break raft.") == listed.at("flaws").get<Offered>());
 }

@@ -1,8 +1,8 @@
 // Searches through the program: break, check --explore, --save and demo --replay.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <string>

@@ -1,11 +1,11 @@
 // What people type first, and the verdicts that they read.
 #include "apps/dsys/problems.hpp"
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <string>

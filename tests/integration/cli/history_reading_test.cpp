@@ -1,11 +1,11 @@
 // How `dsys history` reads: forms of files, times, processes, keys, and sizes.
 #include "common/core/random.hpp"
+#include "common/formats/json.hpp"
 #include "common/history/checker.hpp"
 #include "tests/integration/cli/histories.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <array>
 #include <cstdint>
@@ -77,12 +77,14 @@ std::vector<Json> drawn_history(const verdict::HistoryModel& model, Random& rand
 std::string edn_of(const Json& value) {
   if (value.is_null()) return "nil";
   if (value.is_string()) return ":" + value.get<std::string>();
-  if (value.is_primitive()) return value.dump();
   std::string text;
-  for (const auto& one : value.items()) {
-    text += (value.is_object() ? ":" + one.key() + " " : "") + edn_of(one.value()) + " ";
+  if (value.is_array()) {
+    for (const Json& element : value) text += edn_of(element) + " ";
+    return "[" + text + "]";
   }
-  return value.is_object() ? "{" + text + "}" : "[" + text + "]";
+  if (!value.is_object()) return value.dump();
+  for (const auto& [name, member] : value.items()) text += ":" + name + " " + edn_of(member) + " ";
+  return "{" + text + "}";
 }
 
 std::vector<std::string> forms_of(const std::vector<Json>& records) {

@@ -1,9 +1,9 @@
 // `dsys history check`: a good and a bad history of each model, and whatever is no history.
+#include "common/formats/json.hpp"
 #include "tests/integration/cli/histories.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <string>
@@ -275,7 +275,7 @@ TEST_CASE("history: a counter and a bank") {
 TEST_CASE("history: --json is one document") {
   const Ran ran = checked("kv", history(stale), "--json");
   CHECK(ran.status == 1);
-  const Json document = Json::parse(ran.out, nullptr, false);
+  const Json document = Json::parse(ran.out);
   REQUIRE(document.is_object());
   CHECK(document["model"] == "kv");
   CHECK(document["linearizable"] == false);
@@ -292,8 +292,8 @@ TEST_CASE("history: --json is one document") {
   CHECK(key["unplaced"]["completed_line"] == 7);
   CHECK(key["unplaced"]["operation"] == "read -> 1");
   CHECK(key["concurrent"][0]["outcome"] == "unknown");
-  const Json good = Json::parse(
-      checked("kv", history("0 invoke get x; 0 ok get x null"), "--json").out, nullptr, false);
+  const Json good =
+      Json::parse(checked("kv", history("0 invoke get x; 0 ok get x null"), "--json").out);
   CHECK(good["linearizable"] == true);
   CHECK(good["keys"][0]["linearizable"] == true);
 }
@@ -454,7 +454,7 @@ TEST_CASE("write skew is told with the reason for each edge, and snapshot isolat
   const std::string snapshot = "--model list-append --level snapshot-isolation";
   CHECK(judge_transactions(write_skew, snapshot).status == 0);
   const Json document =
-      Json::parse(judge_transactions(write_skew, "--model list-append --json").out, nullptr, false);
+      Json::parse(judge_transactions(write_skew, "--model list-append --json").out);
   CHECK(document["violated"] == true);
   CHECK(document["weakest_violated"] == "serializable");
   CHECK(document["findings"][0]["anomaly"] == "G2");

@@ -1,9 +1,9 @@
 // Hostile and unlucky surroundings: files that are none, closed streams, few descriptors, and dsys
 // itself ended half-way.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <string>

@@ -1,13 +1,13 @@
 // The interview as it is played: by scripts, through pipes, and at a terminal.
 #include "apps/dsys/problems.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/study/interview/guide.hpp"
 #include "common/study/interview/puzzle.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -118,7 +118,7 @@ TEST_CASE("interview: a strong candidate has all points of each problem, and a w
     for (const Json& advice : weak["next"]) {
       const Ran ran = run_shell(advice["command"].get<std::string>());
       CHECK(ran.status ==
-            (advice["what"] == "See it" && has(advice["command"], " break ") ? 1 : 0));
+            (advice["what"] == "See it" && has(advice["command"].as_string(), " break ") ? 1 : 0));
     }
   }
 }

@@ -1,8 +1,9 @@
-// --html, --svg, --mermaid and --shiviz, as far as no browser is needed: tests/integration/visualizer has the rest.
+// --html, --svg, --mermaid and --shiviz, as far as no browser is needed:
+// tests/integration/visualizer has the rest.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <cstddef>
 #include <map>

@@ -1,8 +1,8 @@
 // The plan for the evenings that are left, and the cards for Anki.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstddef>

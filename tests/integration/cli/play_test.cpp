@@ -1,8 +1,8 @@
 // `play` in a terminal. tests/integration/visualizer has it in a browser.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -1,8 +1,8 @@
 // The quiz as it is taken: at a pipe, by given answers, by a file.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <string>
@@ -64,7 +64,7 @@ TEST_CASE("answers come from a file too") {
 
 TEST_CASE("a quiz as JSON is one document") {
   const Ran ran = run_dsys("raft quiz --answers 3=B,1=3 --json");
-  const Json document = Json::parse(ran.out, nullptr, false);
+  const Json document = Json::parse(ran.out);
   REQUIRE(document.is_object());
   CHECK(document["problem"] == "raft");
   CHECK(document["score"] == 1);
@@ -129,7 +129,7 @@ TEST_CASE("a pipe that never has an answer ends the quiz") {
 TEST_CASE("each answer counts, however the quiz ends, and the latest to a question") {
   const auto score_after = [](const std::string& words) {
     const Ran ran = run_shell("{ " + words + "; } >/dev/null; dsys progress --json");
-    const Json document = Json::parse(ran.out, nullptr, false);
+    const Json document = Json::parse(ran.out);
     for (const Json& one : document["problems"]) {
       if (one["name"] == "raft") return one["quiz"];
     }
@@ -180,8 +180,7 @@ TEST_CASE("the mixed quiz asks about all problems and tells their scores apart")
   const Ran given = run_dsys("quiz --answers raft.1=3,raft.3=B,hashring.15=16384");
   CHECK(has(given.out, "Score: 2 of 3 (hashring 1 of 1, raft 1 of 2)\n"));
   CHECK(has(given.out, "question raft.3\n"));
-  const Json document =
-      Json::parse(run_dsys("quiz --answers raft.1=3,hashring.15=1 --json").out, nullptr, false);
+  const Json document = Json::parse(run_dsys("quiz --answers raft.1=3,hashring.15=1 --json").out);
   CHECK(document["problem"] == "all");
   CHECK(document["questions"][0]["problem"] == "hashring");
   CHECK(document["questions"][1]["problem"] == "raft");

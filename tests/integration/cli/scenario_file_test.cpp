@@ -1,7 +1,8 @@
 #include "common/problem/scenario_file.hpp"
 #include "apps/dsys/problems.hpp"
-#include "common/grading/grade.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
+#include "common/grading/grade.hpp"
 #include "common/problem/rubric_text.hpp"
 #include "common/problem/scenario_text.hpp"
 #include "problems/cap/harness/parts.hpp"
@@ -9,7 +10,6 @@
 #include "tests/support/saved_file.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <string>
@@ -80,7 +80,7 @@ TEST_CASE("what check finds in a scenario's file is replayed from that file") {
   const Ran found = with_day(stale_read,
                              "mv day.txt 'a b' && dsys cap check --scenario 'a b' --seeds 3 --impl "
                              "flaw:no-writeback --json");
-  const std::string replay = Json::parse(found.out)["scenarios"][0]["shrunk"]["replay"];
+  const std::string replay = Json::parse(found.out)["scenarios"][0]["shrunk"]["replay"].as_string();
   const Ran again = with_day(stale_read, "mv day.txt 'a b' && " + replay);
   CHECK(again.status == 1);
   CHECK(has(again.out, "BROKEN"));

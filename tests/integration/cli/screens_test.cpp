@@ -1,8 +1,8 @@
 // What a user sees, and what a program reads.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <sstream>
@@ -112,7 +112,7 @@ TEST_CASE("a trace as JSON lines has one object a line") {
   std::size_t lines = 0;
   while (!text.empty()) {
     const std::size_t end = text.find('\n');
-    CHECK(Json::accept(text.substr(0, end)));
+    CHECK(Json::try_parse(text.substr(0, end)).has_value());
     text.erase(0, end + 1);
     ++lines;
   }

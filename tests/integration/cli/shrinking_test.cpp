@@ -1,8 +1,8 @@
 // Shrunk runs as a user sees them: in check's report, and pasted into a shell.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <string>
 
@@ -56,7 +56,7 @@ TEST_CASE("the shrunk run does not depend on the jobs, and the command in the JS
   CHECK(shrunk["from"]["events"] > shrunk["events"]);
   CHECK(shrunk["from"]["faults"] > shrunk["faults"]);
   CHECK(shrunk["without"] == Json::array({"c1"}));
-  const Ran replayed = run_shell(std::string(shrunk["replay"]) + " --json");
+  const Ran replayed = run_shell(shrunk["replay"].as_string() + " --json");
   CHECK(Json::parse(replayed.out)["events"] == shrunk["events"]);
 }
 
@@ -68,14 +68,14 @@ TEST_CASE("random faults of the command line are shrunk to those that matter") {
   const Json& shrunk = one["shrunk"];
   CHECK(shrunk["from"]["faults"] == 20);  // nine and their remedies, and two of the script
   CHECK(shrunk["faults"] < 8);
-  const Ran replayed = run_shell(std::string(shrunk["replay"]) + " --json");
+  const Ran replayed = run_shell(shrunk["replay"].as_string() + " --json");
   CHECK(Json::parse(replayed.out)["events"] == shrunk["events"]);
 }
 
 TEST_CASE("without a violation nothing is said of shrinking, nor of what is as small as can be") {
   CHECK(checked("--scenario tour --seeds 2")["shrunk"] == nullptr);
   const std::string options = "--scenario double-vote --impl flaw:no-voted-for --seeds 1 ";
-  const std::string replay = checked(options)["shrunk"]["replay"];
+  const std::string replay = checked(options)["shrunk"]["replay"].as_string();
   const std::size_t begin = replay.find("--length");
   const std::string smallest = options + replay.substr(begin, replay.find(" --trace") - begin);
   CHECK(checked(smallest)["shrunk"] == nullptr);

@@ -1,11 +1,11 @@
 // Starter kits: what `start` writes, above all the declarations, which come from the same
 // description as `protocol`.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cctype>
@@ -117,11 +117,13 @@ Types types_of_protocol(const std::string& problem) {
   Types types;
   for (const char* group : {"config", "messages", "timers", "records", "outputs", "values"}) {
     for (const Json& type : protocol[group]) {
-      std::vector<std::string>& fields = types[type["name"]];
-      for (const Json& field : type["fields"]) fields.push_back(field["name"]);
+      std::vector<std::string>& fields = types[type["name"].as_string()];
+      for (const Json& field : type["fields"]) fields.push_back(field["name"].as_string());
     }
   }
-  for (const Json& one : protocol["enumerations"]) types[one["name"]] = one["values"];
+  for (const Json& one : protocol["enumerations"]) {
+    types[one["name"].as_string()] = one["values"].get<std::vector<std::string>>();
+  }
   return types;
 }
 
@@ -129,7 +131,7 @@ std::vector<std::string> built_problems() {
   std::vector<std::string> names;
   const Json list = parsed("list --json");
   for (const Json& one : list["problems"]) {
-    if (one["available"]) names.push_back(one["name"]);
+    if (one["available"].get<bool>()) names.push_back(one["name"].as_string());
   }
   REQUIRE_FALSE(names.empty());
   return names;

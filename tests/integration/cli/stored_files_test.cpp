@@ -1,16 +1,17 @@
 // Files that another dsys has written, or that a person has edited and saved.
-#include "tests/support/program.hpp"
+#include "common/formats/json.hpp"
 #include "tests/support/paths.hpp"
+#include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <string>
 
 namespace dsys {
 namespace {
 
-const std::string first_ways = "'" + std::string(source_folder) + "/tests/compatibility/a016dad/ways'/";
+const std::string first_ways =
+    "'" + std::string(source_folder) + "/tests/compatibility/a016dad/ways'/";
 
 Ran with_progress(const std::string& text, const std::string& command) {
   return run_shell("mkdir -p state/dsys; echo '" + text + "' >state/dsys/progress.json; " +

@@ -1,9 +1,9 @@
 // The study loop through the program: node, protocol, start, progress, and what grade says of a
 // program or a folder that it cannot grade.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <string>
 

@@ -1,8 +1,8 @@
 // `check --every-fault`, through the program.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <string>
 
@@ -27,7 +27,7 @@ TEST_CASE("a flaw is found by the fault that exposes it, and the command shows i
   CHECK(tried["broken_by"]["blackout"].get<int>() + tried["broken_by"]["power loss"].get<int>() >
         0);
   CHECK_FALSE(tried["faults"].empty());
-  std::string words = tried["shrunk"]["replay"];
+  std::string words = tried["shrunk"]["replay"].as_string();
   words = words.substr(words.find(' ') + 1);
   const Ran replayed = run_dsys(words);
   CHECK(replayed.status == 1);

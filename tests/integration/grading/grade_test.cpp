@@ -1,8 +1,8 @@
 // Grades behind the protocol, through the program: hundreds of runs each.
+#include "common/formats/json.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <string>
 
@@ -71,7 +71,7 @@ TEST_CASE("what a search breaks costs points, and is told as a shortest way") {
       if (loss["run"] != "search") continue;
       is_searched = true;
       CHECK(loss["steps"].size() > 5);
-      const std::string replay = loss["replay"];
+      const std::string replay = loss["replay"].as_string();
       const Ran again = run_shell(replay);
       CHECK(again.status == 1);
       CHECK(has(again.out, loss["verdict"]["reason"].get<std::string>().substr(0, 20)));
@@ -86,7 +86,7 @@ TEST_CASE("who cannot be searched is told why, and loses nothing by it") {
   const Json json = parsed("lock grade --stage 1 --json --exec '" + node + "'");
   CHECK(json["score"] == json["of"]);
   CHECK(json["not_searched"].size() == 1);
-  const std::string why = json["not_searched"][0]["why"];
+  const std::string why = json["not_searched"][0]["why"].as_string();
   CHECK(has(why, "its answers carry no \"state\""));
 }
 
@@ -94,11 +94,11 @@ TEST_CASE("the command in a story shows exactly this failure") {
   const Json json = graded("lock", "--flaw exists-check");
   for (const Json& group : json["groups"]) {
     for (const Json& loss : group["losses"]) {
-      std::string words = loss["replay"];
+      std::string words = loss["replay"].as_string();
       words = words.substr(words.find(' ') + 1);
       const Ran replayed = run_dsys(words);
       CHECK(replayed.status == 1);
-      CHECK(has(replayed.out, std::string("BROKEN    ") + std::string(loss["verdict"]["id"])));
+      CHECK(has(replayed.out, "BROKEN    " + loss["verdict"]["id"].as_string()));
     }
   }
   CHECK(json["score"] < 100);

@@ -1,10 +1,10 @@
 // What known flaws are shrunk to, and how it is told.
 #include "common/fault_injection/shrunk_run.hpp"
-#include "tests/support/program.hpp"
+#include "common/formats/json.hpp"
 #include "tests/integration/grading/problem_named.hpp"
+#include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <cstdint>
 #include <optional>

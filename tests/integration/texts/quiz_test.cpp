@@ -1,11 +1,11 @@
 // What a quiz file must be, and which answers are right.
 #include "common/study/quiz.hpp"
+#include "common/formats/json.hpp"
 
 #include "apps/dsys/problems.hpp"
 #include "common/core/error.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <functional>
@@ -14,14 +14,13 @@
 #include <vector>
 
 using namespace dsys;
-using nlohmann::json;
 
 namespace {
 
 constexpr std::string_view reading = "# R\n\n## Design\n\n```\n## Code\n```\n\n## Numbers\n";
 
-json good_quiz() {
-  return json::parse(R"([
+Json good_quiz() {
+  return Json::parse(R"([
     {"number": 1, "kind": "choice", "question": "Which?",
      "choices": {"A": "this", "B": "that", "C": "neither"}, "answer": "B",
      "explanation": "That.", "source": "a book", "section": "Design"},
@@ -43,15 +42,15 @@ std::string complaint_about(const std::string& text) {
 }
 
 // The complaint about the good quiz after a change.
-std::string complaint_after(const std::function<void(json& quiz)>& change) {
-  json quiz = good_quiz();
+std::string complaint_after(const std::function<void(Json& quiz)>& change) {
+  Json quiz = good_quiz();
   change(quiz);
   return complaint_about(quiz.dump());
 }
 
 // A member of the first question with another value.
-std::string complaint_with(const std::string& member, const json& value) {
-  return complaint_after([&](json& quiz) { quiz[0][member] = value; });
+std::string complaint_with(const std::string& member, const Json& value) {
+  return complaint_after([&](Json& quiz) { quiz[0][member] = value; });
 }
 
 std::vector<study::Question> quiz_of(const problem::Problem& problem) {
@@ -94,7 +93,7 @@ TEST_CASE("what is no list of questions is refused, with the file and the line")
 TEST_CASE("a question without one of its members is refused") {
   for (const char* member :
        {"number", "kind", "question", "choices", "answer", "explanation", "source", "section"}) {
-    CHECK(complaint_after([&](json& quiz) { quiz[0].erase(member); }) ==
+    CHECK(complaint_after([&](Json& quiz) { quiz[0].erase(member); }) ==
           "quiz.json: question 1: \"" + std::string(member) + "\" is missing");
   }
 }
@@ -104,7 +103,7 @@ TEST_CASE("a member that is unknown, or of the other kind, is refused") {
         "quiz.json: question 1: 'hint' is no member of such a question");
   CHECK(complaint_with("tolerance", 1) ==
         "quiz.json: question 1: 'tolerance' is no member of such a question");
-  CHECK(complaint_after([](json& quiz) { quiz[1]["choices"] = quiz[0]["choices"]; }) ==
+  CHECK(complaint_after([](Json& quiz) { quiz[1]["choices"] = quiz[0]["choices"]; }) ==
         "quiz.json: question 2: 'choices' is no member of such a question");
   CHECK(complaint_with("kind", "essay") ==
         "quiz.json: question 1: \"kind\" is 'essay'; it must be choice or numeric");
@@ -112,7 +111,7 @@ TEST_CASE("a member that is unknown, or of the other kind, is refused") {
 
 TEST_CASE("texts are one line each, and not empty") {
   for (const char* member : {"question", "explanation", "source", "section", "kind"}) {
-    for (const json& value : {json(""), json("  "), json(" x"), json("a\nb"), json(3)}) {
+    for (const Json& value : {Json(""), Json("  "), Json(" x"), Json("a\nb"), Json(3)}) {
       CHECK(complaint_with(member, value) == "quiz.json: question 1: \"" + std::string(member) +
                                                  "\" must be a text of one line, without blanks "
                                                  "around it");
@@ -123,7 +122,7 @@ TEST_CASE("texts are one line each, and not empty") {
 TEST_CASE("numbers count from 1 without a gap") {
   CHECK(complaint_with("number", 2) ==
         "quiz.json: question 1: \"number\" must be 1: from 1 in order, without a gap");
-  CHECK(complaint_after([](json& quiz) { quiz[1]["number"] = 3; }) ==
+  CHECK(complaint_after([](Json& quiz) { quiz[1]["number"] = 3; }) ==
         "quiz.json: question 2: \"number\" must be 2: from 1 in order, without a gap");
   CHECK_FALSE(complaint_with("number", "1").empty());
 }
@@ -142,8 +141,8 @@ TEST_CASE("there are three choices or more, lettered from A, and all different")
 }
 
 TEST_CASE("exactly one choice is the answer") {
-  for (const json& value :
-       {json("D"), json("b"), json("AB"), json(""), json(2), json::array({"A", "B"})}) {
+  for (const Json& value :
+       {Json("D"), Json("b"), Json("AB"), Json(""), Json(2), Json::array({"A", "B"})}) {
     CHECK(complaint_with("answer", value) ==
           "quiz.json: question 1: \"answer\" must be exactly one of the choices, a letter from A "
           "to C");
@@ -151,13 +150,13 @@ TEST_CASE("exactly one choice is the answer") {
 }
 
 TEST_CASE("a numeric question has a number for an answer, and a tolerance above zero or none") {
-  CHECK(complaint_after([](json& quiz) { quiz[1]["answer"] = "3"; }) ==
+  CHECK(complaint_after([](Json& quiz) { quiz[1]["answer"] = "3"; }) ==
         "quiz.json: question 2: \"answer\" must be a number");
-  for (const json& value : {json(0), json(-1), json("1")}) {
-    CHECK(complaint_after([&](json& quiz) { quiz[1]["tolerance"] = value; }) ==
+  for (const Json& value : {Json(0), Json(-1), Json("1")}) {
+    CHECK(complaint_after([&](Json& quiz) { quiz[1]["tolerance"] = value; }) ==
           "quiz.json: question 2: \"tolerance\" must be a number above 0");
   }
-  CHECK(complaint_after([](json& quiz) { quiz[1].erase("tolerance"); }).empty());
+  CHECK(complaint_after([](Json& quiz) { quiz[1].erase("tolerance"); }).empty());
 }
 
 TEST_CASE("the section to read again is a head of the reading") {
@@ -197,7 +196,7 @@ TEST_CASE("a number answers with decimals or a percent sign, within the toleranc
 }
 
 TEST_CASE("without a tolerance only the number itself is right") {
-  json quiz = good_quiz();
+  Json quiz = good_quiz();
   quiz[1]["answer"] = 3;
   quiz[1].erase("tolerance");
   const study::Question question = read(quiz.dump())[1];

@@ -1,5 +1,6 @@
 // The opening screen: no store is right and answers everywhere.
 #include "problems/cap/commands/sides.hpp"
+#include "common/formats/json.hpp"
 
 #include "common/core/error.hpp"
 #include "common/terminal/terminal.hpp"
@@ -7,38 +8,39 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <unistd.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 #include <string>
 
 namespace dsys::cap {
 namespace {
 
-nlohmann::json shown(const problem::OwnValues& values) {
+Json shown(const problem::OwnValues& values) {
   const std::string path =
       (std::filesystem::temp_directory_path() / fmt::format("dsys-sides-{}", ::getpid())).string();
   screen::Terminal terminal("--out", path);
   sides_demo().show(values, true, terminal);
   terminal.finish();
-  nlohmann::json json = nlohmann::json::parse(std::ifstream(path));
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
   std::filesystem::remove(path);
-  return json;
+  return Json::parse(text.str());
 }
 
-bool answers_everywhere(const nlohmann::json& store) {
+bool answers_everywhere(const Json& store) {
   const auto& answers = store["answers"];
   return std::all_of(answers.begin(), answers.end(),
-                     [](const nlohmann::json& one) { return one["outcome"] == "done"; });
+                     [](const Json& one) { return one["outcome"] == "done"; });
 }
 
 }  // namespace
 
 TEST_CASE("of two stores one is right and one answers everywhere, with any number of replicas") {
   for (const std::string replicas : {"3", "4", "5", "25"}) {
-    const nlohmann::json json = shown({{"nodes", {replicas}}});
+    const Json json = shown({{"nodes", {replicas}}});
     CAPTURE(replicas);
     CHECK(json["stores"][0]["linearizable"] == true);
     CHECK_FALSE(answers_everywhere(json["stores"][0]));
@@ -48,7 +50,7 @@ TEST_CASE("of two stores one is right and one answers everywhere, with any numbe
 }
 
 TEST_CASE("a write waits for two rounds among the replicas, or for none") {
-  const nlohmann::json json = shown({{"delay", {"50"}}});
+  const Json json = shown({{"delay", {"50"}}});
   CHECK(json["stores"][0]["answers"][0]["wait_ns"] == 300'000'000);
   CHECK(json["stores"][1]["answers"][0]["wait_ns"] == 100'000'000);
 }

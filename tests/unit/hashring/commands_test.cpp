@@ -1,5 +1,6 @@
 // What `dsys hashring` shows, and what it says about wrong options.
 #include "problems/hashring/commands/commands.hpp"
+#include "common/formats/json.hpp"
 
 #include "common/core/error.hpp"
 #include "problems/hashring/commands/measure.hpp"
@@ -7,7 +8,6 @@
 
 #include <doctest/doctest.h>
 #include <unistd.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstdio>
@@ -70,7 +70,7 @@ std::string shown(const problem::OwnValues& values, bool json) {
 TEST_CASE("the keys of a file are counted on each node with every algorithm, the hottest first") {
   const ScratchFile file("\uFEFFcart:17\nhot\nhot\ncart:17\r\nhot\nonce\n");
   const problem::OwnValues values{{"keys", {file.path}}, {"nodes", {"3"}}};
-  const auto json = nlohmann::json::parse(shown(values, true));
+  const auto json = Json::parse(shown(values, true));
   CHECK(json["keys"] == 6);
   CHECK(json["hottest"][0]["key"] == "hot");
   CHECK(json["hottest"][0]["times"] == 3);
@@ -78,7 +78,7 @@ TEST_CASE("the keys of a file are counted on each node with every algorithm, the
   CHECK(json["hottest"].size() == 3);
   for (const std::string algorithm : {"ring", "modulo", "rendezvous", "jump", "maglev"}) {
     CAPTURE(algorithm);
-    const std::vector<int> counts = json["keys_on_nodes"][algorithm];
+    const auto counts = json["keys_on_nodes"][algorithm].get<std::vector<int>>();
     CHECK(counts.size() == 3);
     CHECK(std::accumulate(counts.begin(), counts.end(), 0) == 6);
   }
@@ -189,8 +189,9 @@ TEST_CASE("a table that is cut still has the fullest and the emptiest node") {
   const std::string text = shown(values, false);
   CHECK(text.find("weight 3") != std::string::npos);
   const std::string counted = text.substr(text.find("on each node, by algorithm"));
-  const auto json = nlohmann::json::parse(shown(values, true));
-  for (const std::vector<int> counts : json["keys_on_nodes"]) {
+  const auto json = Json::parse(shown(values, true));
+  for (const Json& algorithm : json["keys_on_nodes"]) {
+    const auto counts = algorithm.get<std::vector<int>>();
     const auto [least, most] = std::minmax_element(counts.begin(), counts.end());
     for (const auto place : {least - counts.begin(), most - counts.begin()}) {
       CHECK(counted.find("\n  server" + std::to_string(place + 1) + "     ") != std::string::npos);
@@ -220,13 +221,13 @@ TEST_CASE("every algorithm and every odd number of nodes has a picture") {
                                       {"nodes", {nodes}},
                                       {"virtual-nodes", {"2"}}};
       CHECK(shown(values, false).find("What a change moves") != std::string::npos);
-      CHECK(nlohmann::json::accept(shown(values, true)));
+      CHECK(Json::try_parse(shown(values, true)).has_value());
     }
   }
 }
 
 TEST_CASE("the JSON of the picture has what its schema says") {
-  const auto document = nlohmann::json::parse(
+  const auto document = Json::parse(
       shown({{"key", {"pear", "a\"quote"}}, {"replicas", {"2"}}, {"weight", {"server1=2"}}}, true));
   CHECK(document["nodes"].size() == 5);
   CHECK(document["nodes"][0]["weight"] == 2);

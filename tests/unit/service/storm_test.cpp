@@ -1,5 +1,6 @@
 // The opening screen: retries keep a system down, at the loads at which the theory says so.
 #include "problems/service/commands/storm.hpp"
+#include "common/formats/json.hpp"
 
 #include "common/core/error.hpp"
 #include "common/terminal/terminal.hpp"
@@ -9,7 +10,6 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <unistd.h>
-#include <nlohmann/json.hpp>
 
 #include <cstdint>
 #include <filesystem>
@@ -149,12 +149,12 @@ TEST_CASE("the screens of the storm fit with the longest numbers") {
 }
 
 TEST_CASE("the storm's JSON and CSV tell the same seconds") {
-  const auto json = nlohmann::json::parse(lines_shown("json load=5% left=0%").at(0));
+  const auto json = Json::parse(lines_shown("json load=5% left=0%").at(0));
   const std::vector<std::string> csv = lines_shown("csv load=5% left=0%");
   REQUIRE(csv.size() == 1 + 3 * run_seconds);
   CHECK(json["systems"][1]["back_after_ns"].is_null());
   CHECK(json["systems"][2]["back_after_ns"].is_number());
-  const int users = json["systems"][1]["seconds"][50]["users"];
+  const int users = json["systems"][1]["seconds"][50]["users"].get<int>();
   CHECK(csv[1 + run_seconds + 50] == fmt::format("naive,50,{},0,{}", users, 27 * users));
 }
 

@@ -1,10 +1,10 @@
 // The declarations of a starter kit: the templates of the languages, and how one is filled in.
 #include "common/starter_kits/declarations.hpp"
-#include "common/starter_kits/template.hpp"
 #include "common/core/embedded.hpp"
+#include "common/formats/json.hpp"
+#include "common/starter_kits/template.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <cstdint>
 #include <span>
@@ -64,10 +64,10 @@ TEST_CASE("a name that a language keeps for itself gets an underscore, and only 
 }
 
 TEST_CASE("a template's sections, columns and folded lines") {
-  const cli::Json values{
+  const Json values{
       {"name", "outer"},
-      {"empty", cli::Json::array()},
-      {"list", {{{"name", "a"}, {"more", true}}, {{"name", "bcd"}, {"more", false}}}}};
+      {"empty", Json::array()},
+      {"list", Json::array({{{"name", "a"}, {"more", true}}, {{"name", "bcd"}, {"more", false}}})}};
   CHECK(cli::fill_template("{{#list}}\n{{name}}{{|}}= {{#more}}more{{/more}}\n{{/list}}\n",
                            values) == "a   = more\nbcd = \n");
   CHECK(cli::fill_template("{{^empty}}{{name}} has none{{/empty}}{{#empty}}no{{/empty}}\n",

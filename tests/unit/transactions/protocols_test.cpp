@@ -1,6 +1,7 @@
 // Four protocols over one bank: what they cost, and what becomes of a transfer whenever power
 // fails.
 #include "apps/dsys/output/fault_sweep_report.hpp"
+#include "common/formats/json.hpp"
 #include "common/terminal/terminal.hpp"
 #include "problems/transactions/commands/commands.hpp"
 #include "problems/transactions/harness/parts.hpp"
@@ -10,10 +11,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <unistd.h>
-#include <nlohmann/json.hpp>
 
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,16 +22,17 @@
 namespace dsys::transactions {
 namespace {
 
-nlohmann::json compared(const problem::OwnValues& values) {
+Json compared(const problem::OwnValues& values) {
   const std::string path =
       (std::filesystem::temp_directory_path() / fmt::format("dsys-compare-{}", ::getpid()))
           .string();
   screen::Terminal terminal("--out", path);
   compare_verb().show(values, true, terminal);
   terminal.finish();
-  nlohmann::json json = nlohmann::json::parse(std::ifstream(path));
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
   std::filesystem::remove(path);
-  return json;
+  return Json::parse(text.str());
 }
 
 cli::EveryFault struck(std::string_view protocol) {
@@ -92,7 +94,7 @@ TEST_CASE("after a pause the coordinator of 3PC says done of what all others hav
   const auto json = compared({});
   const auto& paused = json["situations"][4]["protocols"];
   CHECK(paused["2pc"]["violated"].empty());
-  CHECK(paused["3pc"]["violated"] == nlohmann::json::array({"TX-S12"}));
+  CHECK(paused["3pc"]["violated"] == Json::array({"TX-S12"}));
 }
 
 TEST_CASE("each protocol keeps its promises at every fault; 3PC only if silence means a crash") {
