@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <numeric>
 #include <ostream>
 #include <utility>
 
@@ -45,11 +46,14 @@ class JsonBuilder {
   bool end_array() { return close(); }
 
   bool key(std::string& name) {
-    Level& level = open_.back();
-    const auto [entry, is_new] = level.indexes.try_emplace(name, level.container->size());
-    if (!is_new && mode_ == Mode::strict) return reject(in_quotes(name) + " is there twice");
-    if (is_new) level.container->add_member(name, Json());
-    member_ = entry->second;
+    Json& object = *open_.back().container;
+    member_ = index_of(name, open_.back());
+    if (member_ == object.names_.size()) {
+      object.names_.push_back(name);
+      object.values_.emplace_back();
+    } else if (mode_ == Mode::strict) {
+      return reject(in_quotes(name) + " is there twice");
+    }
     return true;
   }
 
@@ -66,14 +70,27 @@ class JsonBuilder {
   // until it is complete.
   struct Level {
     Json* container = nullptr;
-    std::map<std::string, std::size_t> indexes{};  // by name, so that parsing is not quadratic
+    std::map<std::string, std::size_t> indexes{};  // of the members after the first `scan_max`
   };
 
   // Even lenient parsing has a limit, because copying, writing, and destroying a Json recurse.
   static constexpr std::size_t lenient_depth_max = 1000;
   static constexpr std::size_t strict_depth_max = 99;  // as deep as a DatumReader goes
 
+  static constexpr std::size_t scan_max = 16;
+
   JsonBuilder(Mode mode, JsonFault& fault) : mode_(mode), fault_(fault) {}
+
+  // The index of a member, or the next index if the name is new. A scan is faster for small
+  // objects, and the map keeps large ones from taking quadratic time.
+  static std::size_t index_of(const std::string& name, Level& level) {
+    const std::vector<std::string>& names = level.container->names_;
+    for (std::size_t i = 0; i < std::min(names.size(), scan_max); ++i) {
+      if (names[i] == name) return i;
+    }
+    if (names.size() < scan_max) return names.size();
+    return level.indexes.try_emplace(name, names.size()).first->second;
+  }
 
   bool reject(std::string complaint) {
     fault_.complaint = std::move(complaint);
@@ -97,6 +114,9 @@ class JsonBuilder {
     if (open_.size() == (mode_ == Mode::strict ? strict_depth_max : lenient_depth_max)) {
       return reject("has lists in lists too deep");
     }
+    constexpr std::size_t typical_size = 4;
+    container.values_.reserve(typical_size);
+    if (container.is_object()) container.names_.reserve(typical_size);
     open_.push_back({.container = &place(std::move(container))});
     return true;
   }
@@ -116,14 +136,16 @@ class JsonBuilder {
 // Serializes a Json in the layout of the library's dump().
 class JsonWriter {
  public:
-  static std::string text_of(const Json& json, std::optional<std::size_t> indent) {
-    JsonWriter writer(indent);
+  enum class Order : std::uint8_t { inserted, sorted };
+
+  static std::string text_of(const Json& json, std::optional<std::size_t> indent, Order order) {
+    JsonWriter writer(indent, order);
     writer.write(json, 0);
     return std::move(writer.out_);
   }
 
  private:
-  explicit JsonWriter(std::optional<std::size_t> indent) : indent_(indent) {}
+  JsonWriter(std::optional<std::size_t> indent, Order order) : indent_(indent), order_(order) {}
 
   void write(const Json& json, std::size_t depth) {
     switch (json.kind_) {
@@ -168,9 +190,12 @@ class JsonWriter {
   }
 
   void write_container(const Json& json, std::size_t depth) {
+    std::vector<std::size_t> sorted;
+    if (order_ == Order::sorted) sorted = json.indexes_by_name();
     out_ += json.is_object() ? '{' : '[';
-    for (std::size_t i = 0; i < json.values_.size(); ++i) {
-      if (i > 0) out_ += ',';
+    for (std::size_t position = 0; position < json.values_.size(); ++position) {
+      const std::size_t i = sorted.empty() ? position : sorted[position];
+      if (position > 0) out_ += ',';
       break_line(depth + 1);
       if (json.is_object()) {
         write_string(json.names_[i]);
@@ -187,6 +212,7 @@ class JsonWriter {
   }
 
   std::optional<std::size_t> indent_;
+  Order order_;
   std::string out_;
 };
 
@@ -299,11 +325,15 @@ std::optional<Json> Json::try_parse(std::string_view text) {
 }
 
 std::string Json::dump() const {
-  return JsonWriter::text_of(*this, std::nullopt);
+  return JsonWriter::text_of(*this, std::nullopt, JsonWriter::Order::inserted);
+}
+
+std::string Json::dump_sorted() const {
+  return JsonWriter::text_of(*this, std::nullopt, JsonWriter::Order::sorted);
 }
 
 std::string Json::dump(std::size_t indent) const {
-  return JsonWriter::text_of(*this, indent);
+  return JsonWriter::text_of(*this, indent, JsonWriter::Order::inserted);
 }
 
 std::string Json::dump_head(std::string_view array_name) const {
@@ -321,11 +351,17 @@ std::string Json::dump_tail() const {
 Json Json::sorted() const {
   if (is_array()) return array_of(values_, [](const Json& element) { return element.sorted(); });
   if (!is_object()) return *this;
-  std::map<std::string, std::size_t> indexes;
-  for (std::size_t i = 0; i < names_.size(); ++i) indexes.try_emplace(names_[i], i);
   Json result = object();
-  for (const auto& [name, index] : indexes) result.add_member(name, values_[index].sorted());
+  for (const std::size_t i : indexes_by_name()) result.add_member(names_[i], values_[i].sorted());
   return result;
+}
+
+std::vector<std::size_t> Json::indexes_by_name() const {
+  std::vector<std::size_t> indexes(names_.size());
+  std::iota(indexes.begin(), indexes.end(), std::size_t{0});
+  std::sort(indexes.begin(), indexes.end(),
+            [this](std::size_t left, std::size_t right) { return names_[left] < names_[right]; });
+  return indexes;
 }
 
 void Json::expect(Kind kind) const {

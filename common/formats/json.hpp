@@ -142,6 +142,7 @@ class Json {
 
   // A copy in which the members of every object are sorted by name.
   Json sorted() const;
+  std::string dump_sorted() const;  // sorted().dump() without the copy
 
   bool is_null() const { return kind_ == Kind::null; }
   bool is_boolean() const { return kind_ == Kind::boolean; }
@@ -216,6 +217,7 @@ class Json {
 
   void expect(Kind kind) const;
   Json& add_member(std::string_view name, Json value);
+  std::vector<std::size_t> indexes_by_name() const;
   bool as_bool() const;
   std::uint64_t as_bits() const;
   double as_double() const;

@@ -14,7 +14,7 @@ namespace {
 // The same for equal states, in whatever order their members come.
 std::string state_text(const Datum& state) {
   if (state.is_scalar()) return std::string(state.source());
-  return Json::parse(state.source()).sorted().dump();
+  return Json::parse(state.source()).dump_sorted();
 }
 
 }  // namespace

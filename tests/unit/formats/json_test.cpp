@@ -26,6 +26,7 @@ TEST_CASE("a JSON object keeps insertion order unless it is sorted") {
   json["m"].push_back({{"k", "v"}, {"c", 2}});
   CHECK(json.dump() == R"({"z":1,"a":{"y":true,"b":null},"m":[{"k":"v","c":2}]})");
   CHECK(json.sorted().dump() == R"({"a":{"b":null,"y":true},"m":[{"c":2,"k":"v"}],"z":1})");
+  CHECK(json.dump_sorted() == json.sorted().dump());
   CHECK(json == json.sorted());
 }
 
@@ -104,6 +105,17 @@ TEST_CASE("parsed JSON is read by type, and a wrong type or a missing member thr
   CHECK_THROWS_AS(Json::parse("{} x"), JsonError);
   CHECK_FALSE(Json::try_parse("").has_value());
   CHECK_FALSE(Json::try_parse(std::string(100'000, '[')).has_value());
+}
+
+TEST_CASE("a duplicate member is found anywhere in a large JSON object") {
+  Json large;
+  for (int i = 0; i < 40; ++i) large[std::to_string(i)] = i;
+  CHECK(strict_complaint(large.dump()).empty());
+  for (const auto& [name, value] : large.items()) {
+    const std::string text = large.dump_head(name) + "]}";
+    CHECK(strict_complaint(text) == "'" + name + "' is there twice");
+    CHECK(Json::parse(text).dump() == Json(large).update({{name, Json::array()}}).dump());
+  }
 }
 
 TEST_CASE("JSON numbers compare by value") {
