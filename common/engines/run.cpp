@@ -3,6 +3,7 @@
 #include "common/core/error.hpp"
 #include "common/engines/supported_faults.hpp"
 #include "common/net/http.hpp"
+#include "common/os/external_error.hpp"
 
 #include <fmt/format.h>
 
@@ -120,7 +121,7 @@ class LiveRun final : public check::Stage, public Observer {
     try {
       venue_->tidy_up();
     } catch (const net::Interrupted&) {
-      throw net::Failure(
+      throw ExternalError(
           fmt::format("interrupted while tidying up: what begins with {} may be left in {}",
                       setting_.prefix, offer_.text()));
     }

@@ -2,7 +2,7 @@
 // ZooKeeper and Kafka have in common.
 #pragma once
 
-#include "common/net/failure.hpp"
+#include "common/os/external_error.hpp"
 
 #include <concepts>
 #include <cstdint>
@@ -19,9 +19,10 @@ void put_number(std::string& out, Number number) {
   }
 }
 
-// Both take from the front, and throw Failure if there is too little.
+// Both take from the front, and throw ExternalError if there is too little.
 inline std::string_view take_bytes(std::string_view& in, std::size_t size) {
-  if (size > in.size()) throw Failure("the server's answer is shorter than its protocol says");
+  if (size > in.size())
+    throw ExternalError("the server's answer is shorter than its protocol says");
   const std::string_view front = in.substr(0, size);
   in.remove_prefix(size);
   return front;

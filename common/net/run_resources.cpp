@@ -1,5 +1,9 @@
 #include "common/net/run_resources.hpp"
 
+#include "common/core/text.hpp"
+#include "common/formats/json_view.hpp"
+#include "common/os/process.hpp"
+
 #include <fmt/format.h>
 
 #include <atomic>
@@ -8,9 +12,11 @@
 #include <csignal>
 #include <cstring>
 #include <filesystem>
+#include <sstream>
 #include <utility>
 
 #include <poll.h>
+#include <unistd.h>
 
 namespace dsys::net {
 namespace {
@@ -24,6 +30,31 @@ std::atomic<int> caught_signal = 0;
 bool has_reader_gone() {
   pollfd output{STDOUT_FILENO, 0, 0};
   return poll(&output, 1, 0) > 0 && (output.revents & POLLERR) != 0;
+}
+
+// The last line that is not part of a stack trace. If that line is JSON, its "error" member.
+std::string last_error_in(const std::string& output) {
+  std::istringstream lines(output);
+  std::string last;
+  for (std::string line; std::getline(lines, line) && !last.starts_with("panic: ");) {
+    if (!line.empty() && line[0] > ' ') last = line;
+  }
+  DatumReader reader(Syntax::json);
+  if (reader.read(last, true) != DatumReader::Found::whole) return last;
+  const auto error = reader.datum().member("error");
+  return error ? error->unescaped() : last;
+}
+
+// "ended by itself (exit status 1): ...", with the most likely reason.
+std::string explain_exit(const ServerProcess& server, WaitStatus status,
+                         const TemporaryFolder& folder) {
+  if (folder.free_megabytes() == 0) {
+    return "has no room left on the disk; set TMPDIR to a folder with more";
+  }
+  if (status.signal()) return status.describe() + ", and not by dsys";
+  constexpr std::size_t reason_size_max = 200;
+  const std::string reason = printable_line(last_error_in(server.output()), reason_size_max);
+  return reason.empty() ? status.describe() : fmt::format("{}: {}", status.describe(), reason);
 }
 
 }  // namespace
@@ -48,22 +79,22 @@ Site::~Site() {
   for (const auto& [one, handler] : handlers_before_) (void)std::signal(one, handler);
 }
 
-const Folder& Site::folder() {
-  return folder_ ? *folder_ : folder_.emplace();
+const TemporaryFolder& Site::folder() {
+  return folder_ ? *folder_ : folder_.emplace(TemporaryFolder::Kind::server_data);
 }
 
 void Site::need_room(std::uintmax_t megabytes) {
   const std::uintmax_t room = folder().free_megabytes();
   if (room >= megabytes) return;
-  throw Failure(fmt::format(
+  throw ExternalError(fmt::format(
       "no room: {} needs {} MB in {}, where {} are free; set TMPDIR to a folder with more", system_,
-      megabytes, std::filesystem::path(folder().path()).parent_path().string(), room));
+      megabytes, folder().path().parent_path().string(), room));
 }
 
 Address Site::take_address() {
   const Port& port = ports_.emplace_back(take_port());
   if (port.socket.is_open()) return port.address;
-  throw Failure(fmt::format("no port of 127.0.0.1 can be had ({})", std::strerror(errno)));
+  throw ExternalError(fmt::format("no port of 127.0.0.1 can be had ({})", std::strerror(errno)));
 }
 
 void Site::add_server(NodeId seat, const std::vector<std::string>& words) {
@@ -82,8 +113,10 @@ void Site::wait(Duration at_most) {
     throw Interrupted{SIGPIPE};
   }
   for (auto& [seat, server] : servers_) {
-    const std::optional<int> status = server.ending();
-    if (status) throw Failure(fmt::format("{} ({}) {}", system_, seat, server.obituary(*status)));
+    const std::optional<WaitStatus> status = server.poll_exit();
+    if (!status) continue;
+    throw ExternalError(
+        fmt::format("{} ({}) {}", system_, seat, explain_exit(server, *status, folder())));
   }
 }
 
@@ -102,17 +135,18 @@ void Site::wait_until_ready(const std::function<bool()>& is_ready) {
     return is_ready();
   };
   if (wait_until(look, start_within)) return;
-  throw Failure(fmt::format("{} has started, but is not ready after {}; is the machine very busy?",
-                            system_, to_string(start_within)));
+  throw ExternalError(
+      fmt::format("{} has started, but is not ready after {}; is the machine very busy?", system_,
+                  to_string(start_within)));
 }
 
 std::string Site::run_tool(std::vector<std::string> words) {
-  Process tool(folder(), "tool", std::move(words));
+  ServerProcess tool(folder(), "tool", std::move(words));
   tool.start();
-  std::optional<int> status;
-  wait_until_ready([&] { return (status = tool.ending()).has_value(); });
-  if (*status != 0) throw Failure(fmt::format("{} {}", system_, tool.obituary(*status)));
-  return tool.output();
+  std::optional<WaitStatus> status;
+  wait_until_ready([&] { return (status = tool.poll_exit()).has_value(); });
+  if (status->is_success()) return tool.output();
+  throw ExternalError(fmt::format("{} {}", system_, explain_exit(tool, *status, folder())));
 }
 
 }  // namespace dsys::net

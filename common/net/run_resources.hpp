@@ -3,9 +3,10 @@
 #pragma once
 
 #include "common/core/node_id.hpp"
-#include "common/net/failure.hpp"
-#include "common/os/server_process.hpp"
 #include "common/net/stream.hpp"
+#include "common/os/external_error.hpp"
+#include "common/os/server_process.hpp"
+#include "common/os/temporary_folder.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -16,6 +17,11 @@
 #include <vector>
 
 namespace dsys::net {
+
+// Thrown when a signal ends a run early.
+struct Interrupted {
+  int signal = 0;  // SIGPIPE: the reader of standard output has gone away
+};
 
 // The machine's monotonic clock.
 Time real_now();
@@ -29,24 +35,24 @@ class Site {
   ~Site();
 
   Switchboard& board() { return board_; }
-  const Folder& folder();
-  void need_room(std::uintmax_t megabytes);  // throws Failure
+  const TemporaryFolder& folder();
+  void need_room(std::uintmax_t megabytes);  // throws ExternalError
   Address take_address();                    // of the loopback interface, for a server
 
   // The process that is killed, started again and paused with this seat of the world.
   void add_server(NodeId seat, const std::vector<std::string>& words);
-  std::map<NodeId, Process>& servers() { return servers_; }
+  std::map<NodeId, ServerProcess>& servers() { return servers_; }
   void start_servers();
 
-  // All waits throw Interrupted, and Failure if a server has ended by itself.
+  // All waits throw Interrupted, and ExternalError if a server has ended by itself.
 
   // Until a connection has something, or that time has passed.
   void wait(Duration at_most);
   // False if that has not come about within the time.
   bool wait_until(const std::function<bool()>& is_done, Duration at_most);
-  // Asks again and again, a moment apart; throws Failure after a minute.
+  // Asks again and again, a moment apart; throws ExternalError after a minute.
   void wait_until_ready(const std::function<bool()>& is_ready);
-  // Runs a tool to its end, and gives what it has printed. Throws Failure unless it succeeds.
+  // Runs a tool to its end, and gives what it has printed. Throws ExternalError unless it succeeds.
   std::string run_tool(std::vector<std::string> words);
 
  private:
@@ -55,9 +61,9 @@ class Site {
   std::map<int, void (*)(int)> handlers_before_;
   bool has_reader_ = true;  // of our standard output
   Switchboard board_;
-  std::optional<Folder> folder_;
+  std::optional<TemporaryFolder> folder_;
   std::vector<Port> ports_;
-  std::map<NodeId, Process> servers_;
+  std::map<NodeId, ServerProcess> servers_;
 };
 
 }  // namespace dsys::net

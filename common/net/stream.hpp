@@ -40,7 +40,7 @@ class Stream {
   std::string& received() { return received_; }
 
   bool is_open() const { return socket_.is_open(); }
-  void close() { socket_ = Descriptor(); }
+  void close() { socket_.close(); }
 
  private:
   friend class Switchboard;

@@ -1,11 +1,11 @@
 #include "common/node_protocol/program.hpp"
 
+#include "common/core/error.hpp"
 #include "common/os/cpu_affinity.hpp"
+#include "common/os/launcher.hpp"
+#include "common/os/process.hpp"
 #include "common/os/process_tree.hpp"
 #include "common/os/supervisor.hpp"
-#include "common/os/launcher.hpp"
-#include "common/core/error.hpp"
-#include "common/os/os.hpp"
 
 #include <fmt/format.h>
 
@@ -13,17 +13,16 @@
 #include <array>
 #include <cerrno>
 #include <chrono>
-#include <csignal>
-#include <cstring>
 #include <iterator>
 #include <mutex>
+#include <optional>
+#include <stdexcept>
 #include <utility>
 #include <vector>
 
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 namespace dsys::bridge {
@@ -35,39 +34,14 @@ constexpr Duration between_checks = 100ms;
 
 class Ended : public ProgramError {
  public:
-  explicit Ended(int its_status)
-      : ProgramError(fmt::format("ended by itself (exit status {})", its_status)),
-        status(its_status) {}
+  explicit Ended(WaitStatus how) : ProgramError(how.describe()), status(how.exit_code()) {}
   int status;
 };
 
-void close_end(int& end) {
-  if (end >= 0) close(end);
-  end = -1;
+Pipe make_program_pipe() {
+  if (std::optional<Pipe> ends = make_pipe()) return *std::move(ends);
+  throw NotJudged("no more files may be open (`ulimit -n`), and a program needs three");
 }
-
-// Closes what nobody has taken.
-class Pipe {
- public:
-  Pipe() {
-    if (!os::open_pipe(ends_)) {
-      throw NotJudged("no more files may be open (`ulimit -n`), and a program needs three");
-    }
-  }
-  Pipe(const Pipe&) = delete;
-  Pipe& operator=(const Pipe&) = delete;
-  ~Pipe() {
-    for (int& end : ends_) close_end(end);
-  }
-
-  int read_end() const { return ends_[0]; }
-  int write_end() const { return ends_[1]; }
-  int keep_read_end() { return std::exchange(ends_[0], -1); }
-  int keep_write_end() { return std::exchange(ends_[1], -1); }
-
- private:
-  std::array<int, 2> ends_{-1, -1};
-};
 
 void make_nonblocking(int end) {
   fcntl(end, F_SETFL, fcntl(end, F_GETFL) | O_NONBLOCK);
@@ -92,25 +66,33 @@ std::vector<std::string> split_words(const std::string& words) {
 }  // namespace
 
 Program::Program(const Command& command, const Limits& limits, unsigned hash_seed)
-    : limits_(limits), core_(core_of_this_thread()), hash_seed_(hash_seed) {
+    : limits_(limits), core_(pinned_core()), hash_seed_(hash_seed) {
   const std::vector<std::string> words = split_words(command.words);
   if (words.empty()) throw ProgramError("does not start: the command is empty");
-  Pipe input;
-  Pipe output;
-  Pipe errors;
-  keeper_ = launch(words, command.directory, limits_, core_, hash_seed_,
-                   {input.read_end(), output.write_end(), errors.write_end()});
-  input_ = input.keep_write_end();
-  output_ = output.keep_read_end();
-  errors_ = errors.keep_read_end();
-  for (const int end : {input_, output_, errors_}) make_nonblocking(end);
+  Pipe input = make_program_pipe();
+  Pipe output = make_program_pipe();
+  Pipe errors = make_program_pipe();
+  const ProcessLimits enforced{.file_size_max = limits_.file_size_max,
+                               .open_files_max = limits_.open_files_max,
+                               .grace_period = limits_.time_to_tidy};
+  const StandardStreams streams{input.read_end.number(), output.write_end.number(),
+                                errors.write_end.number()};
+  try {
+    supervisor_ = launch_supervised(words, command.directory, enforced, core_, hash_seed_, streams);
+  } catch (const std::length_error& error) {
+    throw ProgramError(fmt::format("does not start: {}", error.what()));
+  }
+  input_ = std::move(input.write_end);
+  output_ = std::move(output.read_end);
+  errors_ = std::move(errors.read_end);
+  for (const Descriptor* const end : {&input_, &output_, &errors_}) make_nonblocking(end->number());
 }
 
 Program::~Program() {
-  close_end(input_);
-  close_end(output_);
-  close_end(errors_);
-  if (keeper_ > 0) end_kept(keeper_);
+  input_.close();
+  output_.close();
+  errors_.close();
+  if (supervisor_ > 0) stop_supervisor(supervisor_);
 }
 
 std::string_view Program::ask(std::string_view line) {
@@ -136,7 +118,7 @@ std::string_view Program::ask(std::string_view line) {
 
 bool Program::does_for(unsigned hash_seed) {
   if (!heeds_hash_seed_) {
-    heeds_hash_seed_ = heeds_hash_seed(family_of(keeper_, limits_.processes_max + 1));
+    heeds_hash_seed_ = ProcessTree(supervisor_, limits_.processes_max + 1).uses_hash_seed();
   }
   return hash_seed == hash_seed_ || !*heeds_hash_seed_;
 }
@@ -147,7 +129,7 @@ Program::Effort Program::effort() const {
 }
 
 Program::Finished Program::finish(const std::function<void()>& meanwhile) {
-  close_end(input_);
+  input_.close();
   spent_ = {};
   try {
     while (true) {
@@ -169,11 +151,12 @@ bool Program::take_line(std::string_view& line) {
 }
 
 void Program::wait_for_work(bool has_output) {
-  std::array<pollfd, 3> ends{pollfd{output_, POLLIN, 0}, pollfd{errors_, POLLIN, 0},
-                             pollfd{has_output ? input_ : -1, POLLOUT, 0}};
+  std::array<pollfd, 3> ends{pollfd{output_.number(), POLLIN, 0},
+                             pollfd{errors_.number(), POLLIN, 0},
+                             pollfd{has_output ? input_.number() : -1, POLLOUT, 0}};
   const int ready = poll(ends.data(), ends.size(), static_cast<int>(time_slice / 1ms));
   const bool is_due = std::chrono::steady_clock::now() - checked_ > between_checks;
-  if (ready == 0 || is_due) check_family();
+  if (ready == 0 || is_due) check_limits();
   if (ends[1].revents != 0) read_errors();
   if (ends[2].revents != 0) write_some();
   if (ends[0].revents != 0) read_answer();
@@ -181,7 +164,8 @@ void Program::wait_for_work(bool has_output) {
 
 void Program::write_some() {
   while (written_ < pending_.size()) {
-    const ssize_t done = write(input_, pending_.data() + written_, pending_.size() - written_);
+    const ssize_t done =
+        write(input_.number(), pending_.data() + written_, pending_.size() - written_);
     if (done < 0) {
       // A closed input shows as the end of its output, where the reason is told.
       if (errno != EAGAIN && errno != EINTR) written_ = pending_.size();
@@ -193,7 +177,7 @@ void Program::write_some() {
 
 void Program::read_answer() {
   std::array<char, 16'384> part;  // NOLINT: filled by read
-  const ssize_t size = read(output_, part.data(), part.size());
+  const ssize_t size = read(output_.number(), part.data(), part.size());
   if (size == 0) report_end();
   if (size < 0) return;
   answer_.append(part.data(), static_cast<std::size_t>(size));
@@ -204,8 +188,8 @@ void Program::read_answer() {
 
 void Program::read_errors() {
   std::array<char, 4096> part{};
-  const ssize_t size = read(errors_, part.data(), part.size());
-  if (size == 0) return close_end(errors_);
+  const ssize_t size = read(errors_.number(), part.data(), part.size());
+  if (size == 0) return errors_.close();
   if (size < 0) return;
   last_words_.append(part.data(), static_cast<std::size_t>(size));
   if (last_words_.size() > 2 * last_words_max) {
@@ -215,13 +199,13 @@ void Program::read_errors() {
 
 // What counts is the program's own doing. Time in which the machine does not let it run, or us, is
 // not its fault: so a step of the clock counts as the time for which we meant to wait.
-void Program::check_family() {
+void Program::check_limits() {
   const auto now = std::chrono::steady_clock::now();
   const Duration step = std::min<Duration>(now - checked_, between_checks);
   checked_ = now;
-  std::vector<pid_t> family = family_of(keeper_, limits_.processes_max + 1);
-  family.erase(family.begin());  // the keeper is none of them
-  const FamilyUse use = use_of(family);
+  // The supervisor does not count toward the program's limits.
+  const ProcessTree::Usage use =
+      ProcessTree(supervisor_, limits_.processes_max + 1).usage_without_root();
   if (use.processes > limits_.processes_max) {
     throw ProgramError(fmt::format("started more than {} processes", limits_.processes_max));
   }
@@ -253,27 +237,23 @@ void Program::check_family() {
 
 // Its output has ended: it has died, or closed it.
 void Program::report_end() {
-  int status = 0;
-  pid_t ended = 0;
-  for (int tries = 0; tries < 50 && ended == 0; ++tries) {
-    ended = waitpid(keeper_, &status, WNOHANG);
-    if (ended == 0) (void)poll(nullptr, 0, 20);
+  WaitResult ended;
+  for (int tries = 0; tries < 50 && ended.pid == 0; ++tries) {
+    ended = poll_child(supervisor_);
+    if (ended.pid == 0) (void)poll(nullptr, 0, 20);
   }
-  if (ended == 0) throw ProgramError("closed its standard output");
-  keeper_ = -1;
-  if (lacked_process(status)) throw NotJudged("no process is left for the program");
-  if (WIFSIGNALED(status)) {
-    throw ProgramError(
-        fmt::format("was ended by signal {} ({})", WTERMSIG(status), strsignal(WTERMSIG(status))));
-  }
-  if (WEXITSTATUS(status) == exit_cannot_run) throw ProgramError("does not start");
-  throw Ended(WEXITSTATUS(status));
+  if (ended.pid == 0) throw ProgramError("closed its standard output");
+  supervisor_ = -1;
+  if (ran_out_of_processes(ended.status)) throw NotJudged("no process is left for the program");
+  if (ended.status.signal()) throw ProgramError(ended.status.describe());
+  if (ended.status.exit_code() == exit_cannot_run) throw ProgramError("does not start");
+  throw Ended(ended.status);
 }
 
 const std::string& Program::last_words() {
-  for (int tries = 0; tries < 16 && errors_ >= 0; ++tries) {
-    pollfd end{errors_, POLLIN, 0};
-    if (poll(&end, 1, keeper_ < 0 ? 100 : 0) <= 0) break;
+  for (int tries = 0; tries < 16 && errors_.is_open(); ++tries) {
+    pollfd end{errors_.number(), POLLIN, 0};
+    if (poll(&end, 1, supervisor_ < 0 ? 100 : 0) <= 0) break;
     read_errors();
   }
   if (last_words_.size() > last_words_max) {
@@ -301,7 +281,7 @@ std::unique_ptr<Program> IdlePrograms::take(unsigned hash_seed) {
   const std::scoped_lock lock(mutex_);
   const auto found =
       std::find_if(idle_.rbegin(), idle_.rend(), [&](const std::unique_ptr<Program>& one) {
-        return one->core() == core_of_this_thread() && one->does_for(hash_seed);
+        return one->core() == pinned_core() && one->does_for(hash_seed);
       });
   if (found == idle_.rend()) return nullptr;
   std::unique_ptr<Program> program = std::move(*found);

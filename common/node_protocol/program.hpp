@@ -2,8 +2,9 @@
 // way; none of them takes us down or hangs us. See README.md, Limits.
 #pragma once
 
-#include "common/node_protocol/protocol_types.hpp"
 #include "common/core/time.hpp"
+#include "common/node_protocol/protocol_types.hpp"
+#include "common/os/descriptor.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -55,14 +56,10 @@ struct Command {
   std::string directory;  // where it runs; empty: here
 };
 
-// Languages that hash texts anew in each process are told how, so that a run can be repeated. There
-// are few such seeds, since a process that lives more than once keeps its own.
-constexpr unsigned hash_seeds = 8;
-
 class Program {
  public:
   // Throws NotJudged if the machine has no process or no pipe left. A command that does not exist
-  // shows at the first question. The hash seed is below `hash_seeds`.
+  // shows at the first question. The hash seed is below `hash_seeds` (launcher.hpp).
   explicit Program(const Command& command, const Limits& limits = {}, unsigned hash_seed = 0);
   Program(const Program&) = delete;
   Program& operator=(const Program&) = delete;
@@ -111,17 +108,17 @@ class Program {
   void write_some();
   void read_answer();
   void read_errors();
-  void check_family();
+  void check_limits();
   [[noreturn]] void report_end();
 
   Limits limits_;
   int core_;
   unsigned hash_seed_;
   std::optional<bool> heeds_hash_seed_;
-  pid_t keeper_ = -1;  // its parent: see keeper.hpp
-  int input_ = -1;     // we write, it reads
-  int output_ = -1;    // it writes, we read
-  int errors_ = -1;
+  pid_t supervisor_ = -1;  // its parent: see common/os/supervisor.hpp
+  Descriptor input_;       // we write, it reads
+  Descriptor output_;      // it writes, we read
+  Descriptor errors_;
   std::string pending_;  // not yet written to it
   std::size_t written_ = 0;
   std::string answer_;        // read from it
@@ -130,7 +127,7 @@ class Program {
   std::string last_words_;
   std::uint64_t questions_ = 0;
   Spent spent_;
-  std::chrono::steady_clock::time_point checked_;  // when its family was last looked at
+  std::chrono::steady_clock::time_point checked_;  // when its limits were last checked
 };
 
 // How many runs of programs may go on at once, with so many files as we may open.

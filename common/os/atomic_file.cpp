@@ -80,7 +80,7 @@ std::FILE* nameless_file_beside(const std::string& path) {
 
 }  // namespace
 
-bool can_write_whole(const std::string& path) {
+bool can_write_atomically(const std::string& path) {
   std::error_code ignored;
   if (files::is_directory(path, ignored)) {
     errno = EISDIR;
@@ -90,15 +90,15 @@ bool can_write_whole(const std::string& path) {
   return access(is_there ? path.c_str() : folder_of(path).c_str(), W_OK) == 0;
 }
 
-bool write_whole(const std::string& path, std::string_view text) {
+bool write_atomically(const std::string& path, std::string_view text) {
   return replace_file(path, nullptr, text);
 }
 
-GrowingFile::~GrowingFile() {
+AtomicFileWriter::~AtomicFileWriter() {
   if (parts_ != nullptr) (void)std::fclose(parts_);
 }
 
-bool GrowingFile::append(std::string_view part) {
+bool AtomicFileWriter::append(std::string_view part) {
   if (parts_ == nullptr) {
     std::error_code ignored;
     is_direct_ = files::is_other(path_, ignored);
@@ -107,7 +107,7 @@ bool GrowingFile::append(std::string_view part) {
   return parts_ != nullptr && put_text(parts_, part);
 }
 
-bool GrowingFile::finish(std::string_view last_part) {
+bool AtomicFileWriter::finish(std::string_view last_part) {
   return is_direct_ ? append(last_part) : replace_file(path_, parts_, last_part);
 }
 

@@ -11,17 +11,17 @@ namespace dsys {
 
 // Both say why not in errno. A file that is there keeps its rights, and a link to it stays one;
 // what is no ordinary file, such as /dev/stdout, is written to directly.
-bool can_write_whole(const std::string& path);
-bool write_whole(const std::string& path, std::string_view text);
+bool can_write_atomically(const std::string& path);
+bool write_atomically(const std::string& path, std::string_view text);
 
 // The same for a text that may be larger than the memory. Its parts wait on the disk in a file
 // without a name, so nothing is left of them however we end; a pipe or a device gets them at once.
-class GrowingFile {
+class AtomicFileWriter {
  public:
-  explicit GrowingFile(std::string path) : path_(std::move(path)) {}
-  GrowingFile(const GrowingFile&) = delete;
-  GrowingFile& operator=(const GrowingFile&) = delete;
-  ~GrowingFile();
+  explicit AtomicFileWriter(std::string path) : path_(std::move(path)) {}
+  AtomicFileWriter(const AtomicFileWriter&) = delete;
+  AtomicFileWriter& operator=(const AtomicFileWriter&) = delete;
+  ~AtomicFileWriter();
 
   const std::string& path() const { return path_; }
 

@@ -12,25 +12,25 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::bridge {
+namespace dsys {
 namespace {
 
 thread_local int own_core = -1;
 
 // How many threads have each of the cores that we may use.
-class Cores {
+class CorePool {
  public:
-  static Cores& all() {
-    static Cores cores;
+  static CorePool& all() {
+    static CorePool cores;
     return cores;
   }
 
   // One that nobody has; else the one that the fewest of us have, of several the one where we are.
-  int take() {
-    const std::scoped_lock lock(mutex_);
+  int acquire() {
+    const std::scoped_lock guard(mutex_);
     if (users_.empty()) return -1;
     for (Users& one : users_) {
-      if (one.count == 0 && one.claim.take(fmt::format("dsys/core/{}", one.core)))
+      if (one.count == 0 && one.lock.try_lock(fmt::format("dsys/core/{}", one.core)))
         return add_to(one);
     }
     const int here = os::current_core();
@@ -40,10 +40,10 @@ class Cores {
                                              std::pair(right.count, right.core != here);
                                     }));
   }
-  void give(int core) {
-    const std::scoped_lock lock(mutex_);
+  void release(int core) {
+    const std::scoped_lock guard(mutex_);
     for (Users& one : users_) {
-      if (one.core == core && --one.count == 0) one.claim.give_up();
+      if (one.core == core && --one.count == 0) one.lock.unlock();
     }
   }
   std::span<const int> allowed() const { return allowed_; }
@@ -52,7 +52,7 @@ class Cores {
   struct Users {
     int core = 0;
     int count = 0;
-    Claim claim;  // so that other processes of ours take other cores
+    MachineLock lock;  // so that other processes of ours take other cores
   };
 
   static int add_to(Users& users) {
@@ -60,7 +60,7 @@ class Cores {
     return users.core;
   }
 
-  Cores() {
+  CorePool() {
     for (const int core : allowed_) users_.emplace_back().core = core;
   }
 
@@ -71,23 +71,23 @@ class Cores {
 
 }  // namespace
 
-OneCore::OneCore() {
-  own_core = Cores::all().take();
-  run_on(own_core);
+ScopedCpuPin::ScopedCpuPin() {
+  own_core = CorePool::all().acquire();
+  set_cpu_affinity(own_core);
 }
 
-OneCore::~OneCore() {
-  Cores::all().give(own_core);
+ScopedCpuPin::~ScopedCpuPin() {
+  CorePool::all().release(own_core);
   own_core = -1;
-  run_on(-1);
+  set_cpu_affinity(-1);
 }
 
-int core_of_this_thread() {
+int pinned_core() {
   return own_core;
 }
 
-void run_on(int core) {
-  os::confine_to(core >= 0 ? std::span<const int>(&core, 1) : Cores::all().allowed());
+void set_cpu_affinity(int core) {
+  os::confine_to(core >= 0 ? std::span<const int>(&core, 1) : CorePool::all().allowed());
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys

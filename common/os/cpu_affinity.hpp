@@ -1,24 +1,24 @@
-// A core for one run. A program and whoever asks it take turns, so they are quickest on one and the
-// same core: to wake a process on another one takes several times as long as its answer.
+// Pins a run to one core. A program and the thread that drives it take turns, so they are fastest
+// on the same core: waking a process on another core takes several times as long as its response.
 #pragma once
 
-namespace dsys::bridge {
+namespace dsys {
 
-// While it lives, the calling thread runs on a core that no other one has, of this process or of
-// another dsys, and so do the programs that it starts. Without effect where the system does not
-// allow it.
-class OneCore {
+// For its lifetime, pins the calling thread and the programs that it starts to one core. If
+// possible, no other thread of this or another dsys process is pinned to that core. It has no
+// effect on a platform without CPU affinity.
+class ScopedCpuPin {
  public:
-  OneCore();
-  OneCore(const OneCore&) = delete;
-  OneCore& operator=(const OneCore&) = delete;
-  ~OneCore();
+  ScopedCpuPin();
+  ScopedCpuPin(const ScopedCpuPin&) = delete;
+  ScopedCpuPin& operator=(const ScopedCpuPin&) = delete;
+  ~ScopedCpuPin();
 };
 
-// Of the calling thread; -1: any.
-int core_of_this_thread();
+// The core of the calling thread, or -1 if it is not pinned.
+int pinned_core();
 
-// Between fork and exec, or of the calling thread; -1: any.
-void run_on(int core);
+// Restricts the calling thread to a core; -1 allows all. It may be called between fork and exec.
+void set_cpu_affinity(int core);
 
-}  // namespace dsys::bridge
+}  // namespace dsys

@@ -1,11 +1,11 @@
-// An open file or socket, closed with its owner.
+// An owned file descriptor, which the destructor closes.
 #pragma once
 
 #include <utility>
 
 #include <unistd.h>
 
-namespace dsys::net {
+namespace dsys {
 
 class Descriptor {
  public:
@@ -16,15 +16,17 @@ class Descriptor {
     std::swap(number_, other.number_);
     return *this;
   }
-  ~Descriptor() {
-    if (is_open()) (void)close(number_);
-  }
+  ~Descriptor() { close(); }
 
   bool is_open() const { return number_ >= 0; }
-  int number() const { return number_; }
+  int number() const { return number_; }  // -1 if it is not open
+
+  void close() {
+    if (is_open()) (void)::close(std::exchange(number_, -1));
+  }
 
  private:
   int number_ = -1;
 };
 
-}  // namespace dsys::net
+}  // namespace dsys

@@ -30,22 +30,22 @@ int open_input(const std::string& path) {
   return file;
 }
 
-std::optional<Packing> packing_of(std::string_view first_bytes) {
+std::optional<FileEncoding> detect_encoding(std::string_view first_bytes) {
   const auto begins = [&](std::string_view mark) { return first_bytes.starts_with(mark); };
-  if (begins("\x1f\x8b\x08")) return Packing{"compressed with gzip", "gzip -dc"};
+  if (begins("\x1f\x8b\x08")) return FileEncoding{"compressed with gzip", "gzip -dc"};
   // pzstd begins with a frame that is to be skipped.
   if (begins("\x28\xb5\x2f\xfd") || begins("\x50\x2a\x4d\x18")) {
-    return Packing{"compressed with zstd", "zstd -dc"};
+    return FileEncoding{"compressed with zstd", "zstd -dc"};
   }
-  if (begins("\xfd\x37zXZ")) return Packing{"compressed with xz", "xz -dc"};
+  if (begins("\xfd\x37zXZ")) return FileEncoding{"compressed with xz", "xz -dc"};
   // A text may begin with these three letters too, so the mark of the first block is asked for.
   if (begins("BZh") && first_bytes.size() >= 10 && first_bytes.substr(4, 6) == "1AY&SY") {
-    return Packing{"compressed with bzip2", "bzip2 -dc"};
+    return FileEncoding{"compressed with bzip2", "bzip2 -dc"};
   }
-  if (begins("\x04\x22\x4d\x18")) return Packing{"compressed with lz4", "lz4 -dc"};
-  if (begins("PK\x03\x04")) return Packing{"a zip archive", "unzip -p"};
+  if (begins("\x04\x22\x4d\x18")) return FileEncoding{"compressed with lz4", "lz4 -dc"};
+  if (begins("PK\x03\x04")) return FileEncoding{"a zip archive", "unzip -p"};
   if (begins("\xff\xfe") || begins("\xfe\xff")) {
-    return Packing{"UTF-16", "iconv -f UTF-16 -t UTF-8"};
+    return FileEncoding{"UTF-16", "iconv -f UTF-16 -t UTF-8"};
   }
   return std::nullopt;
 }

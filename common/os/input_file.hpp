@@ -12,12 +12,12 @@ namespace dsys {
 int open_input(const std::string& path);
 
 // A form that must be undone before an input can be read as UTF-8 or as records.
-struct Packing {
+struct FileEncoding {
   std::string_view name;      // it completes "the file is ...": "compressed with gzip", "UTF-16"
   std::string_view unpacker;  // followed by the path, it prints the content: "gzip -dc"
 };
 
 // Knows gzip, zstd, xz, bzip2, lz4, zip, and UTF-16 by its byte order mark. Ten bytes are enough.
-std::optional<Packing> packing_of(std::string_view first_bytes);
+std::optional<FileEncoding> detect_encoding(std::string_view first_bytes);
 
 }  // namespace dsys

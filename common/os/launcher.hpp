@@ -1,8 +1,9 @@
-// Where the keepers of programs come from: a process of ours that was split off early, and so is
-// small. To start a thousand programs from a big one would take longer than to run them. Where
-// its children cannot be ours (os::can_fork_beside), they come from the big one all the same.
+// A fork server for supervisors. The launcher is forked from dsys early, while dsys is still small,
+// because forking a large process a thousand times takes longer than running the programs. If the
+// platform cannot make the launcher's children ours (os::can_fork_beside), dsys forks them itself.
 #pragma once
 
+#include "common/os/process.hpp"
 #include "common/os/supervisor.hpp"
 
 #include <string>
@@ -10,11 +11,16 @@
 
 #include <sys/types.h>
 
-namespace dsys::bridge {
+namespace dsys {
 
-// Starts a program and gives its keeper, a child of this process. Throws NotJudged if no process
-// can be made, ProgramError if the command is too long.
-pid_t launch(const std::vector<std::string>& words, const std::string& directory,
-             const Limits& limits, int core, unsigned hash_seed, const Streams& streams);
+// Languages that randomize string hashes per process are given a seed, so that a run can be
+// replayed. There are few seeds, because a process that is reused keeps the one it started with.
+constexpr unsigned hash_seeds = 8;
 
-}  // namespace dsys::bridge
+// Starts a program and returns its supervisor, a child of this process. Throws NotJudged if no
+// process can be created, and std::length_error if the command is too long.
+pid_t launch_supervised(const std::vector<std::string>& words, const std::string& directory,
+                        const ProcessLimits& limits, int core, unsigned hash_seed,
+                        const StandardStreams& streams);
+
+}  // namespace dsys

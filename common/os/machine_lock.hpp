@@ -1,25 +1,22 @@
-// A name that one process of a machine can have at a time. The kernel takes it back when the
-// process ends, in whatever way.
+// A named lock that is shared by all processes of the machine. The kernel releases it when its
+// holder ends for any reason.
 #pragma once
+
+#include "common/os/descriptor.hpp"
 
 #include <string_view>
 
-namespace dsys::bridge {
+namespace dsys {
 
-class Claim {
+class MachineLock {
  public:
-  Claim() = default;
-  Claim(const Claim&) = delete;
-  Claim& operator=(const Claim&) = delete;
-  ~Claim() { give_up(); }
-
-  // False if somebody has it. The name has at most 100 bytes. Where the system has no such names,
-  // everybody gets them.
-  bool take(std::string_view name);
-  void give_up();
+  // Releases the name held so far, and returns false if the new name is taken. A name has at most
+  // 100 bytes. On a platform without such locks, it always succeeds.
+  bool try_lock(std::string_view name);
+  void unlock() { socket_.close(); }
 
  private:
-  int socket_ = -1;  // bound to the name
+  Descriptor socket_;  // bound to the name
 };
 
-}  // namespace dsys::bridge
+}  // namespace dsys

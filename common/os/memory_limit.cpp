@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <initializer_list>
 
-namespace dsys::verdict {
+namespace dsys {
 
 MemoryLimit::MemoryLimit(std::uint64_t mebibytes) {
   (void)getrlimit(RLIMIT_DATA, &before_);
@@ -24,11 +24,11 @@ MemoryLimit::~MemoryLimit() {
   (void)setrlimit(RLIMIT_DATA, &before_);
 }
 
-std::uint64_t default_memory() {
+std::uint64_t default_memory_limit() {
   return std::clamp<std::uint64_t>((os::installed_memory() >> 20U) * 3 / 4, 1, 3072);
 }
 
-std::string lack_of_memory(std::uint64_t mebibytes) {
+std::string out_of_memory_message(std::uint64_t mebibytes) {
   for (const auto resource : {RLIMIT_AS, RLIMIT_DATA}) {
     rlimit limit{};
     if (getrlimit(resource, &limit) != 0 || limit.rlim_cur >> 20U >= mebibytes) continue;
@@ -38,4 +38,4 @@ std::string lack_of_memory(std::uint64_t mebibytes) {
   return fmt::format("{} MiB were not enough; give --memory more", mebibytes);
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys

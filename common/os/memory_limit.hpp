@@ -7,7 +7,7 @@
 
 #include <sys/resource.h>
 
-namespace dsys::verdict {
+namespace dsys {
 
 class MemoryLimit {
  public:
@@ -23,9 +23,9 @@ class MemoryLimit {
 
 // In MiB, where the user names none: so little that neither the machine nor a container ends the
 // process without a word.
-std::uint64_t default_memory();
+std::uint64_t default_memory_limit();
 
 // Which limit was met, this one or a lower one of the user's, and how to raise it.
-std::string lack_of_memory(std::uint64_t mebibytes);
+std::string out_of_memory_message(std::uint64_t mebibytes);
 
-}  // namespace dsys::verdict
+}  // namespace dsys

@@ -1,7 +1,7 @@
 // What dsys needs of the operating system beyond POSIX. os_linux.cpp has it for Linux, os_macos.cpp
 // for macOS; no other file knows on which system it runs.
 //
-// "Safe behind a fork": it neither allocates nor locks, so the child of a process with threads may
+// "Fork-safe": the function neither allocates nor locks, so the child of a process with threads may
 // call it.
 #pragma once
 
@@ -37,7 +37,7 @@ int accept_stream(int listener);
 // As poll(2), and as exactly as the system can.
 int wait_for(std::span<pollfd> files, Duration at_most);
 
-// Closes all open files from this one on. Safe behind a fork.
+// Closes all open files from this one on. Fork-safe.
 void close_from(int first);
 
 // A socket that holds a name of the whole machine until it is closed; none if somebody has the
@@ -49,10 +49,10 @@ std::optional<int> hold_name(std::string_view name);
 // Empty if a thread cannot choose its core.
 std::vector<int> allowed_cores();
 int current_core();
-// Of the calling thread. Safe behind a fork.
+// Of the calling thread. Fork-safe.
 void confine_to(std::span<const int> cores);
 
-// --- Parents and children: all safe behind a fork ---
+// --- Parents and children: all fork-safe ---
 
 // This process gets the signal when its parent ends, also after exec.
 bool signal_at_end_of_parent(int signal_number);

@@ -9,8 +9,8 @@
 
 namespace dsys {
 
-void share_out(std::size_t first, std::size_t end, unsigned jobs,
-               const std::function<bool(std::size_t)>& work) {
+void parallel_for(std::size_t first, std::size_t end, unsigned jobs,
+                  const std::function<bool(std::size_t)>& work) {
   std::atomic<std::size_t> next{first};
   std::atomic<bool> goes_on{true};
   std::mutex mutex;

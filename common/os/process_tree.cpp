@@ -4,36 +4,46 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <span>
 #include <string>
 
-namespace dsys::bridge {
+namespace dsys {
+namespace {
 
-std::vector<pid_t> family_of(pid_t process, std::size_t most) {
-  std::vector<pid_t> family{process};
-  for (std::size_t i = 0; i < family.size() && family.size() <= most; ++i) {
-    const std::vector<pid_t> children = os::children_of(family[i]);
-    family.insert(family.end(), children.begin(), children.end());
+ProcessTree::Usage total_usage(std::span<const pid_t> processes) {
+  ProcessTree::Usage total{.processes = processes.size()};
+  for (const pid_t process : processes) {
+    const os::ProcessUse own = os::use_of(process);
+    total.memory += own.memory;
+    total.cpu += own.cpu;
+    total.wants_to_run = total.wants_to_run || own.wants_to_run;
   }
-  return family;
+  return total;
 }
 
-FamilyUse use_of(const std::vector<pid_t>& family) {
-  FamilyUse use{.processes = family.size()};
-  for (const pid_t member : family) {
-    const os::ProcessUse own = os::use_of(member);
-    use.memory += own.memory;
-    use.cpu += own.cpu;
-    use.wants_to_run = use.wants_to_run || own.wants_to_run;
+}  // namespace
+
+ProcessTree::ProcessTree(pid_t root, std::size_t size_max) : processes_{root} {
+  for (std::size_t i = 0; i < processes_.size() && processes_.size() <= size_max; ++i) {
+    const std::vector<pid_t> children = os::children_of(processes_[i]);
+    processes_.insert(processes_.end(), children.begin(), children.end());
   }
-  return use;
 }
 
-bool heeds_hash_seed(const std::vector<pid_t>& family) {
-  return std::any_of(family.begin(), family.end(), [](pid_t member) {
-    const std::string name = std::filesystem::path(os::program_of(member)).filename().string();
+ProcessTree::Usage ProcessTree::usage() const {
+  return total_usage(processes_);
+}
+
+ProcessTree::Usage ProcessTree::usage_without_root() const {
+  return total_usage(std::span(processes_).subspan(1));
+}
+
+bool ProcessTree::uses_hash_seed() const {
+  return std::any_of(processes_.begin(), processes_.end(), [](pid_t process) {
+    const std::string name = std::filesystem::path(os::program_of(process)).filename().string();
     return name.starts_with("python") || name.starts_with("Python") || name.starts_with("pypy") ||
            name.starts_with("perl");
   });
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys

@@ -1,5 +1,5 @@
-// Walls around a process and the programs that it starts, as far as the system gives them to
-// somebody who is not root. problems/TEACHING.md says what each kind keeps out.
+// Isolates a process and the programs that it starts, as far as the system allows without root.
+// problems/TEACHING.md says what each kind of sandbox protects.
 #pragma once
 
 #include <cstdint>
@@ -8,28 +8,29 @@
 #include <set>
 #include <string_view>
 
-namespace dsys::cli {
+namespace dsys {
 
-enum class Walls : std::uint8_t { namespaces, landlock, none };
+enum class SandboxKind : std::uint8_t { namespaces, landlock, none };
 
-std::string_view name_of_walls(Walls walls);
+std::string_view sandbox_name(SandboxKind kind);
 
 struct Sandbox {
-  Walls walls = Walls::none;
-  std::filesystem::path place;  // a folder of its own, which gets its HOME and TMPDIR
-  // Beside homes and temporary files. Each as `canonical` has it. What in them leads to a folder of
-  // the PATH can still be read.
+  SandboxKind kind = SandboxKind::none;
+  std::filesystem::path folder;  // private to the sandbox; it holds HOME and TMPDIR
+  // Canonical paths to hide, in addition to home folders and temporary files. A subfolder that
+  // leads to an entry of PATH stays readable.
   std::set<std::filesystem::path> hidden{};
-  unsigned seat = 0;  // of so many that run at once, which share the cores out
-  unsigned seats = 1;
+  // Sandboxes that run concurrently divide the cores among them.
+  unsigned worker_index = 0;
+  unsigned worker_count = 1;
 };
 
-// For a child without threads. `furnish` fills the place while all else can still be seen. It may
-// return in yet another child, which ends with this process. Throws NotJudged if the system
-// refuses.
-void enter(const Sandbox& sandbox, const std::function<void()>& furnish);
+// Call it only in a single-threaded child process. `populate` fills the sandbox's folder while all
+// other files are still visible. The call may return in a further child, which dies with this
+// process. Throws NotJudged if the system denies the sandbox.
+void enter_sandbox(const Sandbox& sandbox, const std::function<void()>& populate);
 
-// Whether this system has such walls: a child tries.
-bool can_have(Walls walls);
+// Tries the sandbox in a child process.
+bool is_sandbox_available(SandboxKind kind);
 
-}  // namespace dsys::cli
+}  // namespace dsys

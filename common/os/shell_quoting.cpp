@@ -2,9 +2,9 @@
 
 #include <string_view>
 
-namespace dsys::cli {
+namespace dsys {
 
-std::string shell_word(const std::string& word) {
+std::string shell_quote(const std::string& word) {
   constexpr std::string_view plain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:,+@";
   constexpr std::string_view changed_in_double_quotes = "\"$`\\!";
@@ -15,10 +15,10 @@ std::string shell_word(const std::string& word) {
   return quoted + "'";
 }
 
-std::string shell_words(const std::vector<std::string>& words) {
+std::string shell_join(const std::vector<std::string>& words) {
   std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : " ") + shell_word(word);
+  for (const std::string& word : words) text += (text.empty() ? "" : " ") + shell_quote(word);
   return text;
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys

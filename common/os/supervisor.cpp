@@ -7,34 +7,38 @@
 #include <csignal>
 #include <cstdint>
 #include <cstring>
+#include <optional>
 #include <string_view>
 
 #include <poll.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-namespace dsys::bridge {
+namespace dsys {
 namespace {
 
-void limit(auto resource, std::uint64_t value) {
+void set_resource_limit(auto resource, std::uint64_t value) {
   const rlimit both{value, value};
   (void)setrlimit(resource, &both);
 }
 
-[[noreturn]] void end_by(int signal_number) {
-  limit(RLIMIT_CORE, 0);
+void unblock_all_signals() {
   sigset_t none;
   (void)sigemptyset(&none);
-  (void)signal(signal_number, SIG_DFL);
   (void)sigprocmask(SIG_SETMASK, &none, nullptr);
+}
+
+[[noreturn]] void die_by_signal(int signal_number) {
+  set_resource_limit(RLIMIT_CORE, 0);
+  (void)signal(signal_number, SIG_DFL);
+  unblock_all_signals();
   (void)kill(getpid(), signal_number);
   _exit(exit_cannot_run);
 }
 
-// After exec has failed.
-std::string_view why_not_run(const char* program) {
+// Explains the errno of a failed exec.
+std::string_view exec_failure_reason(const char* program) {
   const int error = errno;
   struct stat file {};
   const bool is_file = std::strchr(program, '/') != nullptr && stat(program, &file) == 0;
@@ -44,92 +48,90 @@ std::string_view why_not_run(const char* program) {
   return "there is no such program: ";
 }
 
-[[noreturn]] void become_program(const Start& start) {
+[[noreturn]] void become_program(const SupervisorOptions& options) {
   (void)setpgid(0, 0);
   (void)os::signal_at_end_of_parent(SIGKILL);
   for (const int ignored_by_us : {SIGPIPE, SIGXFSZ, SIGINT}) (void)signal(ignored_by_us, SIG_DFL);
-  (void)dup2(start.streams.input, STDIN_FILENO);
-  (void)dup2(start.streams.output, STDOUT_FILENO);
-  (void)dup2(start.streams.errors, STDERR_FILENO);
-  limit(RLIMIT_FSIZE, start.limits.file_size_max);
-  limit(RLIMIT_NOFILE, start.limits.open_files_max);
-  limit(RLIMIT_CORE, 0);
-  sigset_t none;
-  (void)sigemptyset(&none);
-  (void)sigprocmask(SIG_SETMASK, &none, nullptr);
-  const bool is_there = *start.directory == '\0' || chdir(start.directory) == 0;
-  if (is_there) execvp(start.words[0], start.words);
-  if (errno == EAGAIN || errno == ENOMEM || errno == ENFILE) end_by(os::spare_signal());
-  const std::string_view said = is_there ? why_not_run(start.words[0]) : "its folder is gone: ";
-  (void)!write(STDERR_FILENO, said.data(), said.size());
-  (void)!write(STDERR_FILENO, start.words[0], std::strlen(start.words[0]));
+  (void)redirect_standard_streams(options.streams);
+  set_resource_limit(RLIMIT_FSIZE, options.limits.file_size_max);
+  set_resource_limit(RLIMIT_NOFILE, options.limits.open_files_max);
+  set_resource_limit(RLIMIT_CORE, 0);
+  unblock_all_signals();
+  const bool is_there = *options.directory == '\0' || chdir(options.directory) == 0;
+  if (is_there) exec_command(options.arguments);
+  if (errno == EAGAIN || errno == ENOMEM || errno == ENFILE) die_by_signal(os::spare_signal());
+  const std::string_view reason =
+      is_there ? exec_failure_reason(options.arguments[0]) : "its folder is gone: ";
+  (void)!write(STDERR_FILENO, reason.data(), reason.size());
+  (void)!write(STDERR_FILENO, options.arguments[0], std::strlen(options.arguments[0]));
   _exit(exit_cannot_run);
 }
 
-// The children of those that are ended become ours, until there are none.
-void end_descendants(pid_t program) {
+// The supervisor adopts the children of each process that it kills, so it repeats until none is
+// left.
+void kill_descendants(pid_t program) {
   (void)kill(-program, SIGKILL);
-  while (os::kill_children() && waitpid(-1, nullptr, 0) > 0) {
-    while (waitpid(-1, nullptr, WNOHANG) > 0) {
+  while (os::kill_children() && wait_for_child(any_child).pid > 0) {
+    while (poll_child(any_child).pid > 0) {
     }
   }
 }
 
-// As Ctrl-C would: a compiler that is interrupted removes its temporary files, a killed one cannot.
-void let_tidy(pid_t program, Duration time) {
+// Acts like Ctrl-C: an interrupted compiler removes its temporary files, but a killed one cannot.
+void interrupt_and_wait(pid_t program, Duration time) {
   constexpr int pause = 5;  // milliseconds
   (void)kill(-program, SIGINT);
-  for (; time > 0ns && waitpid(-1, nullptr, WNOHANG) >= 0; time -= pause * 1ms) {
+  for (; time > 0ns && poll_child(any_child).pid >= 0; time -= pause * 1ms) {
     (void)poll(nullptr, 0, pause);
   }
 }
 
-// Waits for the end of the program, or of us.
-[[noreturn]] void keep(pid_t program, const sigset_t& awaited, Duration time_to_tidy) {
+// Waits until the program ends or the supervisor is told to stop.
+[[noreturn]] void supervise(pid_t program, const sigset_t& awaited, Duration grace_period) {
   while (true) {
     int caught = 0;
     (void)sigwait(&awaited, &caught);
     if (caught != SIGCHLD) {
-      if (time_to_tidy > 0ns) let_tidy(program, time_to_tidy);
-      end_descendants(program);
+      if (grace_period > 0ns) interrupt_and_wait(program, grace_period);
+      kill_descendants(program);
       _exit(0);
     }
-    int status = 0;
-    for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
-      if (ended != program) continue;
-      end_descendants(program);
-      if (WIFSIGNALED(status)) end_by(WTERMSIG(status));
-      _exit(WEXITSTATUS(status));
+    for (WaitResult ended; (ended = poll_child(any_child)).pid > 0;) {
+      if (ended.pid != program) continue;
+      kill_descendants(program);
+      if (const std::optional<int> signal_number = ended.status.signal()) {
+        die_by_signal(*signal_number);
+      }
+      _exit(ended.status.exit_code());
     }
   }
 }
 
 }  // namespace
 
-void become_keeper(const Start& start) {
+void become_supervisor(const SupervisorOptions& options) {
   (void)setpgid(0, 0);
-  run_on(start.core);
+  set_cpu_affinity(options.core);
   sigset_t awaited;
   (void)sigemptyset(&awaited);
   for (const int one : {SIGCHLD, SIGTERM, SIGINT, SIGHUP}) (void)sigaddset(&awaited, one);
   (void)sigprocmask(SIG_SETMASK, &awaited, nullptr);
   os::adopt_orphans();
   (void)os::signal_at_end_of_parent(SIGTERM);
-  if (getppid() != start.asker) _exit(0);  // who has ended meanwhile
-  const pid_t program = fork();
-  if (program == 0) become_program(start);
-  os::close_from(0);  // the program's pipes, which would never end
-  if (program < 0) end_by(os::spare_signal());
-  keep(program, awaited, start.limits.time_to_tidy);
+  if (getppid() != options.parent) _exit(0);  // the parent has already ended
+  const pid_t program = fork_process();
+  if (program == 0) become_program(options);
+  os::close_from(0);  // otherwise the program's pipes would never reach end of file
+  if (program < 0) die_by_signal(os::spare_signal());
+  supervise(program, awaited, options.limits.grace_period);
 }
 
-void end_kept(pid_t keeper) {
-  (void)kill(keeper, SIGTERM);
-  (void)waitpid(keeper, nullptr, 0);
+void stop_supervisor(pid_t supervisor) {
+  kill_and_wait(supervisor, SIGTERM);
 }
 
-bool lacked_process(int status) {
-  return WIFSIGNALED(status) && WTERMSIG(status) == os::spare_signal();
+bool ran_out_of_processes(WaitStatus status) {
+  return status.signal() == os::spare_signal();
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys

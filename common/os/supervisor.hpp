@@ -1,43 +1,43 @@
-// How a program of somebody else's is ended with all that it has started.
+// Runs an untrusted program so that it can be killed together with everything that it has started.
 //
-// Between us and the program stands its keeper, a process that does nothing else. Whatever the
-// program leaves behind becomes the keeper's child, sessions and groups of its own or not. When we
-// end, in whatever way, the kernel tells the keeper, and the keeper ends them all.
+// The program's parent is a supervisor, a process that does nothing else. The supervisor adopts the
+// program's orphans, even those in other sessions or process groups. When dsys ends for any reason,
+// the kernel signals the supervisor, which then kills all its descendants.
 #pragma once
 
-#include "common/node_protocol/program.hpp"
+#include "common/core/time.hpp"
+#include "common/os/process.hpp"
+
+#include <cstdint>
 
 #include <sys/types.h>
 
-namespace dsys::bridge {
+namespace dsys {
 
-// What a shell answers for a command that it cannot run.
-constexpr int exit_cannot_run = 127;
-
-// The program's ends of three pipes.
-struct Streams {
-  int input = -1;
-  int output = -1;
-  int errors = -1;
+// The limits that the kernel and the supervisor enforce.
+struct ProcessLimits {
+  std::uint64_t file_size_max = 0;  // bytes
+  std::uint64_t open_files_max = 0;
+  Duration grace_period{};  // between SIGINT and SIGKILL; zero: the program is killed immediately
 };
 
-struct Start {
-  char* const* words = nullptr;  // ends with a null pointer
-  const char* directory = "";    // empty: here
-  Limits limits;
-  int core = -1;
-  Streams streams;
-  pid_t asker = 0;  // the process that the keeper serves, its parent
+struct SupervisorOptions {
+  char* const* arguments = nullptr;  // ends with a null pointer
+  const char* directory = "";        // empty: the current one
+  ProcessLimits limits;
+  int core = -1;            // -1: any
+  StandardStreams streams;  // of the program
+  pid_t parent = 0;         // of the supervisor
 };
 
-// Makes this process a keeper, and starts the program. Calls only what is safe behind a fork. The
-// keeper's status is that of the program.
-[[noreturn]] void become_keeper(const Start& start);
+// Turns this process into a supervisor and starts the program. The supervisor exits with the
+// program's status. Fork-safe.
+[[noreturn]] void become_supervisor(const SupervisorOptions& options);
 
-// Ends the program and all that it has started.
-void end_kept(pid_t keeper);
+// Kills the program and its descendants, and reaps the supervisor.
+void stop_supervisor(pid_t supervisor);
 
-// Whether a keeper ended because the machine had no process for the program.
-bool lacked_process(int status);
+// Whether a supervisor ended because the machine lacked the resources to start the program.
+bool ran_out_of_processes(WaitStatus status);
 
-}  // namespace dsys::bridge
+}  // namespace dsys

@@ -1,7 +1,7 @@
 #include "common/os/text_file.hpp"
 
-#include "common/os/input_file.hpp"
 #include "common/core/text.hpp"
+#include "common/os/input_file.hpp"
 
 #include <unistd.h>
 
@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-namespace dsys::study {
+namespace dsys {
 namespace {
 
 // `high` is the place of the more significant byte in each pair.
@@ -48,7 +48,7 @@ std::string in_utf8(std::string text) {
 
 }  // namespace
 
-std::optional<std::string> text_of_file(const std::string& path, std::size_t size_max) {
+std::optional<std::string> read_text_file(const std::string& path, std::size_t size_max) {
   const int file = open_input(path);
   if (file < 0) return std::nullopt;
   std::string text;
@@ -64,4 +64,4 @@ std::optional<std::string> text_of_file(const std::string& path, std::size_t siz
   return text;
 }
 
-}  // namespace dsys::study
+}  // namespace dsys

@@ -1,23 +1,23 @@
 #include "common/os/worker_process.hpp"
 
-#include "common/narration/run_report.hpp"
 #include "common/core/error.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/os/os.hpp"
+#include "common/os/process.hpp"
 
 #include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <exception>
+#include <optional>
 #include <utility>
 #include <vector>
 
-#include <fcntl.h>
 #include <poll.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-namespace dsys::cli {
+namespace dsys {
 namespace {
 
 void write_all(int end, std::string_view text) {
@@ -28,13 +28,14 @@ void write_all(int end, std::string_view text) {
   }
 }
 
-// It never returns into what its parent was doing.
-[[noreturn]] void live_as_child(const std::function<void(const Child::Say&)>& work, int end) {
+// Exits instead of returning into the call stack that was copied from the parent.
+[[noreturn]] void run_worker(WorkerProcess::ReportError report_error,
+                             const std::function<void(const WorkerProcess::Send&)>& task, int end) {
   for (const int one : {SIGINT, SIGTERM, SIGHUP}) (void)std::signal(one, SIG_DFL);
   try {
-    work([end](std::string_view text) { write_all(end, text); });
+    task([end](std::string_view text) { write_all(end, text); });
   } catch (const std::exception& error) {
-    complain(error.what());
+    report_error(error.what());
     _exit(exit_internal);
   }
   _exit(exit_fine);
@@ -42,51 +43,42 @@ void write_all(int end, std::string_view text) {
 
 }  // namespace
 
-void end_with_parent() {
-  (void)os::signal_at_end_of_parent(SIGKILL);
-}
-
-Child::Child(const std::function<void(const Say& say)>& work) {
-  std::array<int, 2> ends{-1, -1};
-  if (pipe(ends.data()) != 0) throw NotJudged("no more files may be open (`ulimit -n`)");
-  for (const int end : ends) (void)fcntl(end, F_SETFD, FD_CLOEXEC);
+WorkerProcess::WorkerProcess(ReportError report_error,
+                             const std::function<void(const Send& send)>& task) {
+  std::optional<Pipe> ends = make_pipe();
+  if (!ends) throw NotJudged("no more files may be open (`ulimit -n`)");
   (void)std::fflush(nullptr);
   const pid_t parent = getpid();
-  process_ = fork();
-  if (process_ == 0) {
-    end_with_parent();
+  pid_ = fork_process();
+  if (pid_ < 0) throw NotJudged("no process is left for the grade");
+  if (pid_ == 0) {
+    (void)os::signal_at_end_of_parent(SIGKILL);
     if (getppid() != parent) _exit(exit_fine);
-    (void)close(ends[0]);
-    live_as_child(work, ends[1]);
+    ends->read_end.close();
+    run_worker(report_error, task, ends->write_end.number());
   }
-  (void)close(ends[1]);
-  pipe_ = ends[0];
-  if (process_ > 0) return;
-  (void)close(pipe_);
-  throw NotJudged("no process is left for the grade");
+  pipe_ = std::move(ends->read_end);
 }
 
-Child::~Child() {
-  if (pipe_ >= 0) (void)close(pipe_);
-  (void)kill(process_, SIGKILL);
-  while (waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {
-  }
+WorkerProcess::~WorkerProcess() {
+  pipe_.close();
+  kill_and_wait(pid_, SIGKILL);
 }
 
-void Child::listen(std::span<Child* const> children, int milliseconds) {
+void WorkerProcess::wait_for_output(std::span<WorkerProcess* const> workers, int milliseconds) {
   std::vector<pollfd> ends;
-  for (const Child* const child : children) ends.push_back({child->pipe_, POLLIN, 0});
+  for (const WorkerProcess* const one : workers) ends.push_back({one->pipe_.number(), POLLIN, 0});
   if (poll(ends.data(), ends.size(), milliseconds) <= 0) return;
   for (std::size_t i = 0; i < ends.size(); ++i) {
-    if (ends[i].revents != 0) children[i]->read_some();
+    if (ends[i].revents != 0) workers[i]->read_some();
   }
 }
 
-void Child::read_some() {
+void WorkerProcess::read_some() {
   std::array<char, 65'536> part{};
-  const ssize_t size = read(pipe_, part.data(), part.size());
-  if (size > 0) said_.append(part.data(), static_cast<std::size_t>(size));
-  if (size == 0) (void)close(std::exchange(pipe_, -1));
+  const ssize_t size = read(pipe_.number(), part.data(), part.size());
+  if (size > 0) output_.append(part.data(), static_cast<std::size_t>(size));
+  if (size == 0) pipe_.close();
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys

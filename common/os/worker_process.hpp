@@ -1,6 +1,8 @@
-// A copy of this process for one piece of work, which can be ended at any moment. The programs that
-// it has started end with it.
+// A forked copy of this process that runs one task and can be killed at any time. The programs that
+// it has started die with it.
 #pragma once
+
+#include "common/os/descriptor.hpp"
 
 #include <functional>
 #include <span>
@@ -9,36 +11,35 @@
 
 #include <sys/types.h>
 
-namespace dsys::cli {
+namespace dsys {
 
-class Child {
+class WorkerProcess {
  public:
-  using Say = std::function<void(std::string_view text)>;
+  using Send = std::function<void(std::string_view text)>;
+  using ReportError = void (*)(std::string_view message);
 
-  // Only for a process that has no threads, and so has started no program itself. Throws NotJudged
-  // if the machine has no process left.
-  explicit Child(const std::function<void(const Say& say)>& work);
-  Child(const Child&) = delete;
-  Child& operator=(const Child&) = delete;
-  ~Child();  // kills it
+  // The worker runs `task`, which can send text to the parent. If the task throws, the worker calls
+  // `report_error` and exits. The calling process must be single-threaded, so it must not have
+  // launched a program. Throws NotJudged if no process or pipe can be created.
+  WorkerProcess(ReportError report_error, const std::function<void(const Send& send)>& task);
+  WorkerProcess(const WorkerProcess&) = delete;
+  WorkerProcess& operator=(const WorkerProcess&) = delete;
+  ~WorkerProcess();  // kills the worker
 
-  pid_t process() const { return process_; }
-  const std::string& said() const { return said_; }
-  bool has_ended() const { return pipe_ < 0; }
+  pid_t pid() const { return pid_; }
+  const std::string& output() const { return output_; }  // received so far
+  bool has_ended() const { return !pipe_.is_open(); }
 
-  // Takes in what they say. Returns when one has said something or has ended, when the time is
-  // over, or when a signal comes.
-  static void listen(std::span<Child* const> children, int milliseconds);
+  // Receives what the workers have sent. Returns when a worker has sent something or has ended, on
+  // timeout, or on a signal.
+  static void wait_for_output(std::span<WorkerProcess* const> workers, int milliseconds);
 
  private:
   void read_some();
 
-  pid_t process_ = -1;
-  int pipe_ = -1;
-  std::string said_;
+  pid_t pid_ = -1;
+  Descriptor pipe_;
+  std::string output_;
 };
 
-// From now on this process is killed when its parent ends.
-void end_with_parent();
-
-}  // namespace dsys::cli
+}  // namespace dsys

@@ -1,8 +1,8 @@
 #include "common/visualizer/play_server.hpp"
 
 #include "common/core/error.hpp"
-#include "common/os/os.hpp"
 #include "common/core/text.hpp"
+#include "common/os/os.hpp"
 #include "common/os/signals.hpp"
 
 #include <fmt/format.h>
@@ -123,10 +123,10 @@ bool hear(Socket& caller, unsigned port, const Site& site) {
 void serve(const Site& site, const std::function<void(const std::string& address)>& announce) {
   const Socket door(os::open_stream_socket(AF_INET));
   const unsigned port = listen_on_loopback(door);
-  const screen::Remembered interrupt(SIGINT);
+  const ScopedSignalFlag interrupt(SIGINT);
   announce(fmt::format("http://127.0.0.1:{}/", port));
   std::list<Socket> callers;  // a browser opens connections on which it says nothing yet
-  while (!site.is_done() && !interrupt.has_come()) {
+  while (!site.is_done() && !interrupt.is_set()) {
     std::vector<pollfd> watched{{door.number, POLLIN, 0}};
     for (const Socket& one : callers) watched.push_back({one.number, POLLIN, 0});
     constexpr int patience = 200;  // ms: a signal just before the wait does not end it

@@ -73,7 +73,7 @@ TEST_CASE("a frame is taken when it is whole, and a number only if it is there")
   CHECK(take_frame(received) == "\xFF\xFE");
   CHECK_FALSE(take_frame(received).has_value());
   std::string_view rest = content;
-  CHECK_THROWS_AS(take_number<std::int32_t>(rest), Failure);
+  CHECK_THROWS_AS(take_number<std::int32_t>(rest), ExternalError);
   CHECK(take_number<std::int16_t>(rest) == -2);
 }
 
@@ -84,7 +84,7 @@ TEST_CASE("a site says when its folder has too little room, and takes the folder
     path = site.folder().path();
     site.folder().write("a/b", "text");
     CHECK(site.run_tool({"/bin/cat", "a/b"}) == "text");
-    CHECK_THROWS_AS(site.need_room(UINTMAX_MAX), Failure);
+    CHECK_THROWS_AS(site.need_room(UINTMAX_MAX), ExternalError);
   }
   CHECK_FALSE(std::filesystem::exists(path));
 }

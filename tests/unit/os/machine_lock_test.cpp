@@ -6,26 +6,26 @@
 
 #include <unistd.h>
 
-namespace dsys::bridge {
+namespace dsys {
 namespace {
 
 TEST_CASE("a name has one owner at a time, until it is given up") {
   const std::string name = "dsys/test/" + std::to_string(getpid());
-  Claim first;
-  Claim second;
-  CHECK(first.take(name));
-  CHECK_FALSE(second.take(name));
-  CHECK(second.take(name + "/other"));
-  first.give_up();
-  CHECK(second.take(name));
+  MachineLock first;
+  MachineLock second;
+  CHECK(first.try_lock(name));
+  CHECK_FALSE(second.try_lock(name));
+  CHECK(second.try_lock(name + "/other"));
+  first.unlock();
+  CHECK(second.try_lock(name));
   {
-    Claim third;
-    CHECK_FALSE(third.take(name));
-    second.give_up();
-    CHECK(third.take(name));
+    MachineLock third;
+    CHECK_FALSE(third.try_lock(name));
+    second.unlock();
+    CHECK(third.try_lock(name));
   }
-  CHECK(first.take(name));
+  CHECK(first.try_lock(name));
 }
 
 }  // namespace
-}  // namespace dsys::bridge
+}  // namespace dsys
