@@ -1,8 +1,8 @@
 #include "common/engines/run.hpp"
 
 #include "common/core/error.hpp"
+#include "common/engines/metrics_endpoint.hpp"
 #include "common/engines/supported_faults.hpp"
-#include "common/net/http.hpp"
 #include "common/os/external_error.hpp"
 
 #include <fmt/format.h>
@@ -51,7 +51,7 @@ class LiveRun final : public check::Stage, public Observer {
       observers.push_back(metrics_.get());
     }
     if (offer_.metrics_port) {
-      const net::Address address = scraped_.emplace(site_.board(), *offer_.metrics_port).address();
+      const net::Address address = scraped_.emplace(*offer_.metrics_port).address();
       opening_.metrics_url = fmt::format("http://{}/metrics", address.text);
     }
     request_.options.stage = this;
@@ -189,7 +189,7 @@ class LiveRun final : public check::Stage, public Observer {
   std::unique_ptr<Venue> venue_;
   std::vector<NodeId> taken_;  // by live nodes
   std::unique_ptr<check::Summary> metrics_;
-  std::optional<net::MetricsServer> scraped_;
+  std::optional<MetricsEndpoint> scraped_;
   Opening opening_;
 };
 

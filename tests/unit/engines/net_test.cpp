@@ -1,8 +1,9 @@
 // What all engines stand on, without a server.
 #include "common/core/error.hpp"
 #include "common/engines/etcd.hpp"
+#include "common/engines/metrics_endpoint.hpp"
 #include "common/net/bytes.hpp"
-#include "common/net/http.hpp"
+#include "common/net/http_client.hpp"
 #include "common/net/run_resources.hpp"
 
 #include <doctest/doctest.h>
@@ -41,7 +42,7 @@ TEST_CASE("what is no HTTP is not waited for") {
 
 TEST_CASE("a large page of metrics is served while another visitor says nothing") {
   Site site("a test");
-  MetricsServer server(site.board(), 0);
+  live::MetricsEndpoint server(0);
   const Stream silent(site.board(), server.address());
   Stream visitor(site.board(), server.address());
   visitor.send("GET /metrics HTTP/1.1\r\n\r\n");
@@ -53,7 +54,7 @@ TEST_CASE("a large page of metrics is served while another visitor says nothing"
     return answer.is_whole;
   });
   CHECK(answer.body.size() == size + 1);
-  CHECK_THROWS_AS(MetricsServer(site.board(), server.address().port), UsageError);
+  CHECK_THROWS_AS(live::MetricsEndpoint(server.address().port), UsageError);
 }
 
 TEST_CASE("addresses are taken as etcdctl takes them") {

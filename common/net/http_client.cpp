@@ -1,15 +1,11 @@
-#include "common/net/http.hpp"
+#include "common/net/http_client.hpp"
 
-#include "common/core/error.hpp"
-#include "common/os/os.hpp"
 #include "common/core/text.hpp"
 
 #include <fmt/format.h>
 
-#include <cerrno>
 #include <charconv>
-#include <cstring>
-#include <utility>
+#include <cstdint>
 
 namespace dsys::net {
 namespace {
@@ -52,13 +48,6 @@ bool take_chunk(HttpAnswer& answer, std::string& received) {
   return true;
 }
 
-std::string text_answer(std::string_view status, std::string_view body) {
-  return fmt::format(
-      "HTTP/1.1 {}\r\nContent-Type: text/plain; version=0.0.4; charset=utf-8\r\n"
-      "Content-Length: {}\r\nConnection: close\r\n\r\n{}\n",
-      status, body.size() + 1, body);
-}
-
 }  // namespace
 
 void HttpAnswer::take(std::string& received) {
@@ -85,34 +74,6 @@ void HttpClient::post(std::string_view path, std::string_view json) {
 HttpAnswer& HttpClient::answer() {
   answer_.take(stream_.received());
   return answer_;
-}
-
-MetricsServer::MetricsServer(Switchboard& board, std::uint16_t port)
-    : board_(board), port_(take_port(port)) {
-  if (port_.socket.is_open() && listen(port_.socket.number(), SOMAXCONN) == 0) return;
-  throw UsageError(
-      fmt::format("--metrics {}: this port cannot be had ({}); name another, or 0 for any", port,
-                  std::strerror(errno)));
-}
-
-void MetricsServer::serve(const std::function<std::string()>& page) {
-  constexpr std::size_t visitors_max = 64;
-  Descriptor visitor(os::accept_stream(port_.socket.number()));
-  if (visitor.is_open()) asking_.emplace_back(board_, std::move(visitor));
-  for (auto next = asking_.begin(); next != asking_.end();) {
-    const auto one = next++;
-    const std::string& request = one->received();
-    if (request.find(empty_line) == std::string::npos) continue;
-    const bool is_known =
-        request.starts_with("GET /metrics ") || request.starts_with("GET /metrics?");
-    one->send(is_known ? text_answer("200 OK", page())
-                       : text_answer("404 Not Found", "There is only GET /metrics."));
-    answered_.splice(answered_.end(), asking_, one);
-  }
-  asking_.remove_if([](const Stream& one) { return !one.is_open(); });
-  answered_.remove_if([](const Stream& one) { return !one.is_open() || one.has_sent_all(); });
-  if (asking_.size() > visitors_max) asking_.pop_front();
-  if (answered_.size() > visitors_max) answered_.pop_front();
 }
 
 }  // namespace dsys::net

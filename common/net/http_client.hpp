@@ -1,11 +1,9 @@
-// As much of HTTP/1.1 as etcd's gateway and Prometheus need. Nothing here waits.
+// A non-blocking client with as much of HTTP/1.1 as etcd's gateway needs.
 #pragma once
 
 #include "common/net/stream.hpp"
 
-#include <cstdint>
-#include <functional>
-#include <list>
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -37,24 +35,6 @@ class HttpClient {
   Stream stream_;
   std::string host_;
   HttpAnswer answer_;
-};
-
-// Serves one page of text, /metrics, on a port of 127.0.0.1.
-class MetricsServer {
- public:
-  // Throws UsageError if the port cannot be had; 0: any that is free.
-  MetricsServer(Switchboard& board, std::uint16_t port);
-
-  const Address& address() const { return port_.address; }
-
-  // Answers whoever has asked since.
-  void serve(const std::function<std::string()>& page);
-
- private:
-  Switchboard& board_;
-  Port port_;
-  std::list<Stream> asking_;
-  std::list<Stream> answered_;
 };
 
 }  // namespace dsys::net
