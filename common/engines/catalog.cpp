@@ -115,7 +115,7 @@ void Offer::check_played(std::string_view scenario_or_variant) const {
 }
 
 std::string Offer::words() const {
-  if (!setting.is_own()) return "--endpoints " + cli::shell_word(endpoints_text(setting));
+  if (!setting.is_own()) return "--endpoints " + shell_quote(endpoints_text(setting));
   if (setting.members == engine.members[0]) return fmt::format("--engine {}", system.name);
   return fmt::format("--engine {}:{}", system.name, setting.members);
 }

@@ -61,14 +61,14 @@ class Venue {
   // A sentence or two for the head of the story: who is who.
   virtual std::string who() const = 0;
 
-  // Starts the site's servers, and waits until they serve. Throws net::Failure.
+  // Starts the site's servers, and waits until they serve. Throws ExternalError.
   virtual void open() = 0;
 
   // The member that faults call `leader`.
   virtual std::optional<NodeId> leader() const { return std::nullopt; }
 
   // Removes what the run has stored in a system that is not our own; also after Ctrl-C. Throws
-  // net::Failure that says what is left.
+  // ExternalError that says what is left.
   virtual void tidy_up() {}
 };
 

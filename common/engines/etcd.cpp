@@ -1,6 +1,7 @@
 #include "common/engines/etcd.hpp"
 
 #include "common/core/text.hpp"
+#include "common/os/external_error.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -95,18 +96,16 @@ std::string error_in(const Datum& answer) {
 
 // --- The space of a run ---
 
-std::string EtcdSpace::keys(std::string_view key, std::string_view range_end) const {
-  std::string json =
-      fmt::format(R"("key":"{}")", base64(prefix + std::string(key.empty() ? zero_byte : key)));
+Json EtcdSpace::keys(std::string_view key, std::string_view range_end) const {
+  Json json = {{"key", base64(prefix + std::string(key.empty() ? zero_byte : key))}};
   if (range_end.empty()) return json;
-  const std::string end =
-      range_end == zero_byte ? end_of_prefix(prefix) : prefix + std::string(range_end);
-  return json + fmt::format(R"(,"range_end":"{}")", base64(end));
+  json["range_end"] =
+      base64(range_end == zero_byte ? end_of_prefix(prefix) : prefix + std::string(range_end));
+  return json;
 }
 
-std::string EtcdSpace::all_keys() const {
-  return fmt::format(R"("key":"{}","range_end":"{}")", base64(prefix),
-                     base64(end_of_prefix(prefix)));
+Json EtcdSpace::all_keys() const {
+  return {{"key", base64(prefix)}, {"range_end", base64(end_of_prefix(prefix))}};
 }
 
 std::string EtcdSpace::key_in(const Datum& key_value) const {
@@ -191,7 +190,7 @@ void Etcd::add_servers() {
 
 std::optional<std::string> Etcd::greet() {
   const auto take_revision = [&](const Datum& answer) { first_revision_ = revision_in(answer); };
-  if (auto trouble = ask("kv/range", "{" + space_.all_keys() + "}", take_revision)) return trouble;
+  if (auto trouble = ask("kv/range", space_.all_keys().dump(), take_revision)) return trouble;
   return ask("maintenance/status", "{}",
              [&](const Datum& status) { take_status(members_[asked_], status); });
 }
@@ -207,7 +206,7 @@ void Etcd::open() {
   }
   for (; const auto trouble = greet(); ++asked_) {
     if (asked_ + 1 < members_.size()) continue;
-    throw net::Failure(
+    throw ExternalError(
         fmt::format("--endpoints: {} {}; name the client port of an etcd without TLS and users, or "
                     "let --engine etcd start one",
                     members_[asked_].address.text, *trouble));
@@ -236,10 +235,10 @@ void Etcd::tidy_up() {
       if (id > space_.lease_base && id <= space_.lease_base + leases_) own.push_back(id);
     }
   });
-  for (const std::int64_t id : own) ask("lease/revoke", fmt::format(R"({{"ID":"{}"}})", id));
-  const auto trouble = ask("kv/deleterange", "{" + space_.all_keys() + "}");
+  for (const std::int64_t id : own) ask("lease/revoke", Json{{"ID", std::to_string(id)}}.dump());
+  const auto trouble = ask("kv/deleterange", space_.all_keys().dump());
   if (!trouble) return;
-  throw net::Failure(
+  throw ExternalError(
       fmt::format("the etcd at {0} {1}; what may be left there goes by `etcdctl --endpoints {0} "
                   "del --prefix {2}`",
                   members_[asked_].address.text, *trouble, space_.prefix));
@@ -257,8 +256,8 @@ bool Etcd::look(AnyContext& context) {
       std::find_if(members_.begin(), members_.end(), [](const Member& one) { return one.answers; });
   if (other == members_.end()) {
     if (setting_.is_own() || net::real_now() - heard_at_ < answer_timeout) return false;
-    throw net::Failure(fmt::format("the etcd at {} has not answered for {}",
-                                   members_[asked_].address.text, to_string(answer_timeout)));
+    throw ExternalError(fmt::format("the etcd at {} has not answered for {}",
+                                    members_[asked_].address.text, to_string(answer_timeout)));
   }
   const auto name = [&](const Member& one) {
     return setting_.is_own() ? to_string(one.seat) : one.address.text;

@@ -4,9 +4,10 @@
 // way back, and leases have small numbers here. So no node can touch what others keep in that etcd.
 #pragma once
 
-#include "common/formats/json_view.hpp"
 #include "common/engines/engine.hpp"
-#include "common/net/http.hpp"
+#include "common/formats/json.hpp"
+#include "common/formats/json_view.hpp"
+#include "common/net/http_client.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -33,10 +34,10 @@ struct EtcdSpace {
   std::string prefix;  // ends with a slash
   std::int64_t lease_base = 0;
 
-  // Members of a request: `"key":"..."`, and `"range_end":"..."` if there is one.
-  std::string keys(std::string_view key, std::string_view range_end = {}) const;
+  // The start of a request: an object with "key", and with "range_end" if there is one.
+  Json keys(std::string_view key, std::string_view range_end = {}) const;
   // The same of all keys of the run, with the prefix itself, which no other range has.
-  std::string all_keys() const;
+  Json all_keys() const;
   std::string key_in(const Datum& key_value) const;
 
   // From the run's number to etcd's, and back; 0 stays.
@@ -78,7 +79,7 @@ class Etcd {
   std::unique_ptr<EtcdCall> call(std::string_view path, std::string_view json);
 
   // Follows the members, and notes who leads. True when it turns to another one, since the one that
-  // was asked has failed: open calls are best dropped. Throws net::Failure if the user's is gone.
+  // was asked has failed: open calls are best dropped. Throws ExternalError if the user's is gone.
   bool look(AnyContext& context);
 
  private:

@@ -1,10 +1,9 @@
 #include "common/engines/systems.hpp"
 
 #include "common/core/error.hpp"
-#include "common/os/search_path.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/os/server_process.hpp"
+#include "common/os/search_path.hpp"
 
 #include <fmt/format.h>
 

@@ -187,8 +187,7 @@ void mind_kits_within(const std::string& folder, bool means_class) {
   if (within < 2) return;
   const std::string both = fmt::format(
       "{}: has a dsys.json, and so have {} folders in it; for a class, name those: {}/*",
-      in_quotes(folder), within,
-      cli::shell_word((files::path(folder) / "").parent_path().string()));
+      in_quotes(folder), within, shell_quote((files::path(folder) / "").parent_path().string()));
   if (means_class) throw UsageError(both + "; for one student, add --submission");
   screen::complain(both);
 }

@@ -306,13 +306,12 @@ page::Album album_of_losses(const Graded& graded) {
 
 std::string replay_command(const Graded& graded, const Loss& loss) {
   const std::string_view problem = graded.problem->name;
-  const std::string kit =
-      graded.students_kit.empty() ? "" : " " + cli::shell_word(graded.students_kit);
+  const std::string kit = graded.students_kit.empty() ? "" : " " + shell_quote(graded.students_kit);
   if (loss.run == RunKind::search) {
     if (!kit.empty())
       return fmt::format("dsys {} check{} --explore {}", problem, kit, loss.scenario);
     return fmt::format("dsys {} check --explore {} --impl {}", problem, loss.scenario,
-                       cli::shell_word(graded.implementation.word()));
+                       shell_quote(graded.implementation.word()));
   }
   story::RunSpec options{.scenario = std::string(loss.scenario),
                          .implementation = graded.implementation.word()};

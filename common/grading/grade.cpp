@@ -48,7 +48,7 @@ void shrink_losses(Graded& all, unsigned jobs) {
   screen::ProgressBar bar("shrinking");
   std::mutex mutex;
   std::size_t done = 0;
-  share_out(0, told.size(), jobs, [&](std::size_t i) {
+  parallel_for(0, told.size(), jobs, [&](std::size_t i) {
     story::Breakage breakage = breakage_of(*told[i]);
     breakage.runs_max = std::clamp(runs_of_all_stories / told.size(), runs_of_story_min,
                                    story::runs_of_program_max);

@@ -65,7 +65,7 @@ class Runner {
       starts_ = !failure || failure->event > 1;
     }
     if (!starts_ || has_ended_) return;
-    share_out(std::max<std::size_t>(first, 1), runs.size(), options_.jobs, [&](std::size_t i) {
+    parallel_for(std::max<std::size_t>(first, 1), runs.size(), options_.jobs, [&](std::size_t i) {
       make(runs, outcomes, i);
       return !has_ended_;
     });

@@ -24,8 +24,8 @@ namespace {
 
 // As they stand behind `dsys PROBLEM grade`.
 std::string program_words(const GradeOptions& options) {
-  return options.exec.empty() ? cli::shell_word(options.directory)
-                              : fmt::format("--exec {}", cli::shell_word(options.exec));
+  return options.exec.empty() ? shell_quote(options.directory)
+                              : fmt::format("--exec {}", shell_quote(options.exec));
 }
 
 void print_group(const GroupResult& result, screen::Terminal& terminal) {
@@ -113,7 +113,7 @@ void print_next(const Graded& all, const GradeOptions& options, screen::Terminal
     terminal.paragraph(fmt::format("Next: stage {}, {}.", next, rubric.stages[next - 1].title));
     std::string words = program_words(options);
     for (const std::string& file : options.scenario_files)
-      words += " --scenario " + cli::shell_word(file);
+      words += " --scenario " + shell_quote(file);
     terminal.paragraph(fmt::format("dsys {} grade {} --stage {}{}", all.problem->name, words, next,
                                    all.hints == Hints::first ? "   (--hint tells more)" : ""),
                        2);

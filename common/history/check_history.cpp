@@ -75,7 +75,7 @@ int judge_and_report(const HistoryOptions& options, Terminal& terminal) {
 
 [[noreturn]] void refuse_length(const HistoryOptions& options) {
   throw UsageError(fmt::format("the history is too long: {}, or a shorter history",
-                               lack_of_memory(options.memory)));
+                               out_of_memory_message(options.memory)));
 }
 
 }  // namespace

@@ -11,11 +11,11 @@
 // the round, where one thread alone adds the entry.
 #pragma once
 
-#include "common/os/parallel_for.hpp"
 #include "common/model_checker/outcome.hpp"
 #include "common/model_checker/state_list.hpp"
 #include "common/model_checker/state_record.hpp"
 #include "common/model_checker/state_store.hpp"
+#include "common/os/parallel_for.hpp"
 
 #include <algorithm>
 #include <array>
@@ -251,7 +251,7 @@ class Search {
     jobs_now_ = states.size() < small_round ? 1 : limits_.jobs;
     const std::size_t parts = jobs_now_ == 1 ? 1 : 8 * jobs_now_;
     begin_round(parts + 1);  // and one for what is put off
-    share_out(0, parts, jobs_now_, [&](std::size_t i) {
+    parallel_for(0, parts, jobs_now_, [&](std::size_t i) {
       const std::size_t first = i * states.size() / parts;
       const std::size_t end = (i + 1) * states.size() / parts;
       expand_part(states.subspan(first, end - first), round_[i]);
@@ -309,7 +309,7 @@ class Search {
   // Each shard takes what is new, in the order of the parts; so do the states of the next level.
   void store_round() {
     for (Work& work : round_) work.taken.assign(work.successors.found_count_, nowhere);
-    share_out(0, StateStore::shards_max, jobs_now_, [&](std::size_t i) {
+    parallel_for(0, StateStore::shards_max, jobs_now_, [&](std::size_t i) {
       const auto shard = static_cast<std::uint32_t>(i);
       for (Work& work : round_) {
         store_.shard(shard).take(work.successors.found_[shard],

@@ -65,7 +65,7 @@ void save_way(const std::string& file, const SavedWay& way) {
 SavedWay read_way(const std::string& file) {
   constexpr std::size_t size_max = std::size_t{16} << 20U;
   const std::string right = "must be a file that `check --save` or `break --save` has written";
-  const std::optional<std::string> text = study::text_of_file(file, size_max);
+  const std::optional<std::string> text = read_text_file(file, size_max);
   if (!text) throw UsageError("cannot be read");
   JsonFault fault;
   if (!parse_strictly(*text, fault)) {

@@ -50,7 +50,7 @@ class Trying {
         check::misfortunes(whole.places, check::all_mishaps(), problem_.patience);
     std::vector<std::string> fates(misfortunes.size());
     std::size_t done = 0;
-    share_out(0, misfortunes.size(), options_.jobs, [&](std::size_t i) {
+    parallel_for(0, misfortunes.size(), options_.jobs, [&](std::size_t i) {
       check::RunOptions again = first;
       again.faults.insert(again.faults.end(), misfortunes[i].faults.begin(),
                           misfortunes[i].faults.end());

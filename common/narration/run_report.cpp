@@ -85,7 +85,7 @@ void print_properties_with(const check::RunResult& result, check::Verdict::Outco
 std::string script_words(const std::vector<std::string>& script) {
   if (script.empty()) return fmt::format(" --script {}", no_script);
   std::string words;
-  for (const std::string& step : script) words += " --script " + cli::shell_word(step);
+  for (const std::string& step : script) words += " --script " + shell_quote(step);
   return words;
 }
 
@@ -124,18 +124,17 @@ void print_not_judged(const check::RunResult& result, screen::Terminal& terminal
 
 std::string command_words(const problem::Problem& problem, const RunSpec& options) {
   std::string words = fmt::format("{} demo --scenario {} --seed {}", problem.name,
-                                  cli::shell_word(options.scenario), options.run.seed);
+                                  shell_quote(options.scenario), options.run.seed);
   if (find_alternative(problem, options.implementation) != nullptr) {
     words += fmt::format(" {} {}", problem.alternatives_flag, options.implementation);
   } else if (options.implementation != "reference") {
-    words += " --impl " + cli::shell_word(options.implementation);
+    words += " --impl " + shell_quote(options.implementation);
   }
   if (options.run.nodes) words += fmt::format(" --nodes {}", *options.run.nodes);
   if (options.run.length) words += " --length " + to_string(*options.run.length);
   if (options.run.script) words += script_words(*options.run.script);
-  for (const std::string& fault : options.run.faults) words += " --fault " + cli::shell_word(fault);
-  for (const std::string& client : options.run.absent)
-    words += " --without " + cli::shell_word(client);
+  for (const std::string& fault : options.run.faults) words += " --fault " + shell_quote(fault);
+  for (const std::string& client : options.run.absent) words += " --without " + shell_quote(client);
   return words;
 }
 

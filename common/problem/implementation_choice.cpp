@@ -27,7 +27,7 @@ constexpr std::string_view program_mark = "exec:";
 std::string shell_command(const bridge::Command& command) {
   const bool is_here = command.directory.empty() || command.directory == ".";
   return is_here ? command.words
-                 : fmt::format("cd {} && {}", cli::shell_word(command.directory), command.words);
+                 : fmt::format("cd {} && {}", shell_quote(command.directory), command.words);
 }
 
 // Each remark once, and only a few: a grade reads some million answers.

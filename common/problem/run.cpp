@@ -1,8 +1,8 @@
 // Who plays in a run of a problem, what is judged, and what is recorded.
-#include "common/os/cpu_affinity.hpp"
+#include "common/core/assert.hpp"
 #include "common/node_protocol/process_node.hpp"
 #include "common/node_protocol/serve.hpp"
-#include "common/core/assert.hpp"
+#include "common/os/cpu_affinity.hpp"
 #include "common/problem/problem.hpp"
 
 #include <algorithm>
@@ -73,7 +73,7 @@ Recording Problem::run(const RunRequest& request) const {
   const auto metrics = request.measures && make_metrics != nullptr ? make_metrics() : nullptr;
   if (metrics != nullptr) observers.push_back(metrics.get());
   Recording recording;
-  std::optional<bridge::OneCore> core;
+  std::optional<ScopedCpuPin> core;
   if (request.program) core.emplace();
   recording.result = run(scenario, implementation, judged, request.options, observers);
   recording.efficiency = meter.measured();

@@ -59,7 +59,7 @@ bool is_kit(const cli::Json& json) {
 
 Kit read_kit(const std::string& directory) {
   const std::string path = directory + "/dsys.json";
-  const std::optional<std::string> text = study::text_of_file(path, kit_size_max);
+  const std::optional<std::string> text = read_text_file(path, kit_size_max);
   if (!text) {
     throw UsageError(
         fmt::format("{}: there is no dsys.json; `dsys PROBLEM start DIR` makes a folder with one, "
@@ -94,7 +94,7 @@ namespace {
 std::optional<std::string> build_kit(const Kit& kit) {
   screen::ProgressBar bar("building");
   for (const WordList& words : kit.build) {
-    const std::string command = cli::shell_words(words);
+    const std::string command = shell_join(words);
     try {
       bridge::Program build({.words = command + " 2>&1", .directory = kit.directory}, build_limits);
       const bridge::Program::Finished finished =
@@ -113,7 +113,7 @@ BuiltProgram built_program(const problem::Problem& problem, const std::string& d
   const Kit kit = read_kit(directory);
   check_problem_of(kit, problem);
   return {.implementation = problem::played_by(
-              problem, {.words = cli::shell_words(kit.run), .directory = kit.directory}),
+              problem, {.words = shell_join(kit.run), .directory = kit.directory}),
           .complaint = build_kit(kit)};
 }
 

@@ -181,10 +181,9 @@ void start_kit(const problem::Problem& problem, const StartOptions& options,
   for (const KitFile& file : kit) terminal.line("  " + file.path);
   terminal.line();
   const bool is_like_option = options.directory.starts_with('-');
-  terminal.paragraph(
-      fmt::format("Read {} there first. Then: cd {} && dsys {} grade --stage 1", readme,
-                  cli::shell_word(is_like_option ? "./" + options.directory : options.directory),
-                  problem.name));
+  terminal.paragraph(fmt::format(
+      "Read {} there first. Then: cd {} && dsys {} grade --stage 1", readme,
+      shell_quote(is_like_option ? "./" + options.directory : options.directory), problem.name));
 }
 
 }  // namespace dsys::starter_kits

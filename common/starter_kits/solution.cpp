@@ -87,7 +87,7 @@ OwnProgram own_program(const problem::Problem& problem, const std::string& direc
     const std::string_view language = language_of_file(path);
     if (own.language.empty()) own.language = language;
     if (language.empty() || language != own.language) continue;
-    const std::string text = study::text_of_file(path.string(), size_max).value_or("");
+    const std::string text = read_text_file(path.string(), size_max).value_or("");
     for (SourceFunction& one : functions_in(text, language))
       own.functions.push_back(std::move(one));
   }

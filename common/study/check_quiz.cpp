@@ -1,8 +1,8 @@
 // Run by the build: is this quiz.json whole and fair, and does it fit its reading?
 //   check_quiz QUIZ.json README.md
 #include "common/core/error.hpp"
-#include "common/study/quiz.hpp"
 #include "common/os/text_file.hpp"
+#include "common/study/quiz.hpp"
 
 #include <cstdio>
 #include <exception>
@@ -13,7 +13,7 @@ namespace {
 
 std::string text_of(const std::string& path) {
   constexpr std::size_t size_max = 1U << 20U;
-  auto text = dsys::study::text_of_file(path, size_max);
+  auto text = read_text_file(path, size_max);
   if (!text) throw dsys::UsageError(path + ": cannot be read");
   return *std::move(text);
 }

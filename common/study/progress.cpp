@@ -1,8 +1,8 @@
 #include "common/study/progress.hpp"
 
+#include "common/formats/strict_json.hpp"
 #include "common/os/atomic_file.hpp"
 #include "common/os/text_file.hpp"
-#include "common/formats/strict_json.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -202,7 +202,7 @@ void set_aside(const std::string& path, const Complain& complain) {
 
 // Nothing if there is a file that may not be read: it must not be replaced by an empty one either.
 std::optional<Stored> read_locked(const std::string& path, const Complain& complain) {
-  const std::optional<std::string> text = text_of_file(path, progress_size_max);
+  const std::optional<std::string> text = read_text_file(path, progress_size_max);
   if (!text) {
     std::error_code ignored;
     if (!files::exists(path, ignored)) return Stored{};
@@ -264,7 +264,7 @@ void change_progress(const std::string& path, const std::function<void(Progress&
   change(progress);
   if (progress == stored->progress) return;
   put_progress(stored->document, progress);
-  if (!write_whole(path, stored->document.dump(2) + "\n")) {
+  if (!write_atomically(path, stored->document.dump(2) + "\n")) {
     complain(fmt::format("{} cannot be written: your progress is not kept", path));
   }
 }

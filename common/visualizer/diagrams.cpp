@@ -181,7 +181,7 @@ page::Sight sight_of_way(const problem::Problem& problem,
                                "search; rows without one are its opening.",
                                choice.text(), exploration.title),
           .command = fmt::format("dsys {} check --explore {} --impl {}", problem.name,
-                                 exploration.name, cli::shell_word(choice.word())),
+                                 exploration.name, shell_quote(choice.word())),
           .films = page::films_of_way(problem, request, steps, tab_name(choice))};
 }
 

@@ -228,7 +228,7 @@ void print_class_head(const GradedClass& all, screen::Terminal& terminal) {
   terminal.paragraph(terminal.styled(
       screen::Style::strong,
       fmt::format("{}: {}", all.problem->title, counted(all.roster.students.size(), "student"))));
-  terminal.line(fmt::format("Sandbox: {}", cli::name_of_walls(all.walls)));
+  terminal.line(fmt::format("Sandbox: {}", sandbox_name(all.sandbox_kind)));
   if (!all.roster.left_out.empty()) terminal.labelled("Left out: ", some_of(all.roster.left_out));
   terminal.line();
   terminal.line(terminal.styled(screen::Style::faint,
@@ -298,7 +298,7 @@ std::string class_json(const GradedClass& all) {
                                    story::texts_json(one.groups), story::texts_json(one.students)));
   }
   return fmt::format(R"({{"problem":{},"sandbox":"{}","students":{},"left_out":{},"mistakes":{}}})",
-                     json_quoted(all.problem->name), cli::name_of_walls(all.walls),
+                     json_quoted(all.problem->name), sandbox_name(all.sandbox_kind),
                      story::json_array(students), story::texts_json(all.roster.left_out),
                      story::json_array(mistakes));
 }

@@ -34,7 +34,7 @@ struct GradedClass {
   const problem::Problem* problem = nullptr;
   unsigned pass = pass_percent;
   bool has_stages = true;  // one group alone says nothing of them
-  cli::Walls walls = cli::Walls::none;
+  SandboxKind sandbox_kind = SandboxKind::none;
   Roster roster;
   std::vector<Mark> marks{};  // of each student
 };

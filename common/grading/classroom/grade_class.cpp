@@ -120,10 +120,10 @@ Mark grade_here(const ClassWork& work, const Student& student) {
   return mark;
 }
 
-Mark grade_student(const ClassWork& work, const Student& student, const cli::Sandbox& sandbox) {
+Mark grade_student(const ClassWork& work, const Student& student, const Sandbox& sandbox) {
   try {
-    cli::enter(sandbox, [&] { copy_kit(student.kit, sandbox.place / "kit"); });
-    files::current_path(sandbox.place / "kit");
+    cli::enter_sandbox(sandbox, [&] { copy_kit(student.kit, sandbox.folder / "kit"); });
+    files::current_path(sandbox.folder / "kit");
     return grade_here(work, student);
   } catch (const UsageError& error) {
     return {.kind = Mark::Kind::not_gradable, .why = error.what()};
@@ -161,8 +161,8 @@ struct Sitting {
   std::size_t student = 0;
   std::chrono::steady_clock::time_point begin = std::chrono::steady_clock::now();
   std::chrono::steady_clock::time_point looked_at = begin;
-  cli::Scratch scratch;
-  std::optional<cli::Child> child;  // ends before its folder goes
+  TemporaryFolder scratch;
+  std::optional<WorkerProcess> child;  // ends before its folder goes
 };
 
 class ClassRun {
@@ -200,12 +200,12 @@ class ClassRun {
  private:
   void step() {
     constexpr int between_looks = 250;  // milliseconds
-    std::vector<cli::Child*> children;
+    std::vector<WorkerProcess*> children;
     for (unsigned seat = 0; seat < seats_.size(); ++seat) {
       if (!seats_[seat]) seat_next(seat);
       if (seats_[seat]) children.push_back(&*seats_[seat]->child);
     }
-    cli::Child::listen(children, between_looks);
+    WorkerProcess::wait_for_output(children, between_looks);
     for (std::unique_ptr<Sitting>& sitting : seats_) {
       std::optional<Mark> mark = sitting ? mark_of(*sitting) : std::nullopt;
       if (!mark) continue;
@@ -220,21 +220,21 @@ class ClassRun {
     if (next_ == is_done_.size()) return;
     auto sitting = std::make_unique<Sitting>();
     sitting->student = next_++;
-    const cli::Sandbox sandbox{.walls = all_.walls,
-                               .place = sitting->scratch.path(),
-                               .hidden = hidden_,
-                               .seat = seat,
-                               .seats = static_cast<unsigned>(seats_.size())};
-    sitting->child.emplace([&](const cli::Child::Say& say) {
+    const Sandbox sandbox{.kind = all_.sandbox_kind,
+                          .folder = sitting->scratch.path(),
+                          .hidden = hidden_,
+                          .worker_index = seat,
+                          .worker_count = static_cast<unsigned>(seats_.size())};
+    sitting->child.emplace(complain, [&](const WorkerProcess::Send& send) {
       const Mark mark = grade_student(work_, all_.roster.students[sitting->student], sandbox);
-      say(without_folder(packed(mark), sandbox.place / "kit"));
+      send(without_folder(packed(mark), sandbox.folder / "kit"));
     });
     seats_[seat] = std::move(sitting);
   }
 
   // Nothing while it may go on.
   std::optional<Mark> mark_of(Sitting& sitting) const {
-    if (sitting.child->has_ended()) return unpacked(sitting.child->said());
+    if (sitting.child->has_ended()) return unpacked(sitting.child->output());
     const auto now = std::chrono::steady_clock::now();
     const Duration limit = work_.of_class.time_limit;
     if (now - sitting.begin > limit) {
@@ -244,8 +244,7 @@ class ClassRun {
     sitting.looked_at = now;
     const std::size_t processes_max = processes_of_student * work_.options.jobs;
     const std::uint64_t memory_max = memory_of_student * work_.options.jobs;
-    const bridge::FamilyUse use =
-        bridge::use_of(bridge::family_of(sitting.child->process(), processes_max));
+    const ProcessTree::Usage use = ProcessTree(sitting.child->pid(), processes_max).usage();
     if (use.processes <= processes_max && use.memory <= memory_max) return std::nullopt;
     return Mark{.why = fmt::format("its nodes together had more than {} processes or {} MB",
                                    processes_max, memory_max / 1'000'000)};
@@ -259,18 +258,18 @@ class ClassRun {
   std::size_t next_ = 0;
 };
 
-cli::Walls chosen_walls(std::optional<cli::Walls> asked) {
-  if (asked && !cli::can_have(*asked)) {
+SandboxKind chosen_sandbox(std::optional<SandboxKind> asked) {
+  if (asked && !is_sandbox_available(*asked)) {
     throw UsageError(fmt::format(
         "--sandbox {}: this system does not allow it; without the option dsys takes the "
         "best that there is",
-        cli::name_of_walls(*asked)));
+        sandbox_name(*asked)));
   }
   if (asked) return *asked;
-  if (cli::can_have(cli::Walls::namespaces)) return cli::Walls::namespaces;
-  if (cli::can_have(cli::Walls::landlock)) return cli::Walls::landlock;
+  if (is_sandbox_available(SandboxKind::namespaces)) return SandboxKind::namespaces;
+  if (is_sandbox_available(SandboxKind::landlock)) return SandboxKind::landlock;
   screen::complain("this system has no sandbox: the programs can read and write all that you can");
-  return cli::Walls::none;
+  return SandboxKind::none;
 }
 
 // --- Files ---
@@ -368,7 +367,7 @@ int grade_class(const problem::Problem& problem, const GradeOptions& options,
       .problem = &problem,
       .pass = options.pass,
       .has_stages = options.group.empty(),
-      .walls = chosen_walls(of_class.walls),
+      .sandbox_kind = chosen_sandbox(of_class.sandbox_kind),
       .roster = roster_of(problem.name, is_whole ? entries_of_class(named[0]) : named,
                           {of_class.reports, of_class.csv, outputs.junit, outputs.gradescope})};
   const ClassWork work{problem, options, outputs, of_class};

@@ -17,11 +17,11 @@ namespace dsys::grading {
 constexpr Duration time_of_student = 30min;
 
 struct ClassOptions {
-  std::vector<std::string> folders;  // the students', or the one that holds them
-  bool is_submission = false;        // also a single folder is a student's
-  std::string csv;                   // a file to write; empty: none
-  std::string reports;               // a folder, likewise
-  std::optional<cli::Walls> walls;   // none: the best that the system has
+  std::vector<std::string> folders;         // the students', or the one that holds them
+  bool is_submission = false;               // also a single folder is a student's
+  std::string csv;                          // a file to write; empty: none
+  std::string reports;                      // a folder, likewise
+  std::optional<SandboxKind> sandbox_kind;  // none: the best that the system has
   Duration time_limit = time_of_student;
 };
 

@@ -94,7 +94,7 @@ void RecordReader::refuse(std::string_view complaint) const {
 void RecordReader::refuse_other_form() const {
   const std::string_view head = rest().substr(0, std::min<std::size_t>(rest().find('\n'), 40));
   const auto has = [&](std::string_view part) { return head.find(part) != std::string_view::npos; };
-  if (const auto packing = packing_of(rest())) {
+  if (const auto packing = detect_encoding(rest())) {
     throw UsageError(fmt::format("{}: is {}; read it through a pipe: {} FILE | dsys history ...",
                                  source_, packing->name, packing->unpacker));
   }

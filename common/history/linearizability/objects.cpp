@@ -322,7 +322,7 @@ void ObjectJudge::decide(std::vector<std::string>& notes) {
         fmt::format("history check: {} has too many possible orders to decide: {}, or a history "
                     "with fewer operations, in all or at a time",
                     open->key == 0 ? "it" : "key " + history_.names.text(open->key),
-                    lack_of_memory(options_.search_memory)));
+                    out_of_memory_message(options_.search_memory)));
   }
   if (bad == nullptr || !bad->found.unplaced) return;
   add_initial_note(*bad, notes);

@@ -1,8 +1,8 @@
 // A person at a terminal, and the real clock.
-#include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
-#include "common/study/interview/candidate.hpp"
+#include "common/formats/statements.hpp"
 #include "common/os/signals.hpp"
+#include "common/study/interview/candidate.hpp"
 #include "common/study/quiz.hpp"
 
 #include <poll.h>
@@ -85,7 +85,7 @@ class Keyboard : public Candidate {
 
   // None: the deadline has come first.
   std::optional<std::string> next_line(std::optional<Clock::time_point> deadline) {
-    const screen::EndsRead interrupt(SIGINT);
+    const ScopedSignalInterrupt interrupt(SIGINT);
     for (char letter = 0; letter != '\n';) {
       pollfd waited{.fd = file_, .events = POLLIN, .revents = 0};
       const int ready = poll(&waited, 1, milliseconds_until(deadline));
