@@ -1,6 +1,7 @@
 #include "common/grading/report_formats.hpp"
 
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/grading/failure_report.hpp"
 #include "common/grading/grade.hpp"
 #include "common/grading/losses.hpp"
@@ -14,6 +15,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace dsys::grading {
@@ -47,71 +49,80 @@ std::string_view word_of(RunKind run) {
   return "?";
 }
 
-std::string loss_json(const Graded& graded, const GroupResult& result, const Loss& loss) {
+Json loss_json(const Graded& graded, const GroupResult& result, const Loss& loss) {
   const bool has_verdict = loss.kind == Loss::Kind::broken || loss.kind == Loss::Kind::not_seen;
   const story::ShrunkRun* const shrunk = find_shrunk(graded, loss);
-  return fmt::format(
-      R"({{"kind":{},"points":{},"run":{},"scenario":{},"seed":{},"faults":{},"sentence":{},"verdict":{},)"
-      R"("failure":{},"hint":{},"section":{},"replay":{},"steps":{},"shrunk":{}}})",
-      json_quoted(word_of(loss.kind)), loss.points, json_quoted(word_of(loss.run)),
-      json_quoted(loss.scenario), loss.seed,
-      story::texts_json(loss.misfortune ? loss.misfortune->faults : std::vector<std::string>{}),
-      json_quoted(loss_sentence(loss)), has_verdict ? story::verdict_json(loss.verdict) : "null",
-      story::failure_json(loss.failure),
-      json_quoted(graded.hints == Hints::none
-                      ? std::string_view()
-                      : hint_of(graded.problem->rubric, *result.group, loss)),
-      json_quoted(result.group->section), json_quoted(replay_command(graded, loss)),
-      story::json_array(loss.way),
-      shrunk == nullptr ? "null"
-                        : story::shrunk_json(*graded.problem, std::string(loss.scenario),
-                                             graded.implementation.word(), *shrunk));
+  return {
+      {"kind", word_of(loss.kind)},
+      {"points", loss.points},
+      {"run", word_of(loss.run)},
+      {"scenario", loss.scenario},
+      {"seed", loss.seed},
+      {"faults", loss.misfortune ? Json(loss.misfortune->faults) : Json::array()},
+      {"sentence", loss_sentence(loss)},
+      {"verdict", has_verdict ? story::verdict_json(loss.verdict) : Json()},
+      {"failure", story::failure_json(loss.failure)},
+      {"hint", graded.hints == Hints::none ? std::string_view()
+                                           : hint_of(graded.problem->rubric, *result.group, loss)},
+      {"section", result.group->section},
+      {"replay", replay_command(graded, loss)},
+      {"steps", Json::array_of(loss.way, Json::raw)},
+      {"shrunk", shrunk == nullptr ? Json()
+                                   : story::shrunk_json(*graded.problem, std::string(loss.scenario),
+                                                        graded.implementation.word(), *shrunk)}};
 }
 
-std::string efficiency_json(const check::Efficiency& one) {
-  return fmt::format(R"({{"operations":{},"messages":{},"records":{},"waited_ns":{}}})",
-                     one.operations, one.messages, one.records, one.waited.count());
+Json efficiency_json(const check::Efficiency& one) {
+  return {{"operations", one.operations},
+          {"messages", one.messages},
+          {"records", one.records},
+          {"waited_ns", one.waited.count()}};
 }
 
-std::string points_json(const Graded& graded, unsigned points) {
-  return graded.grade.was_stopped ? "null" : std::to_string(points);
+Json points_json(const Graded& graded, unsigned points) {
+  return graded.grade.was_stopped ? Json() : Json(points);
 }
 
-std::string group_json(const Graded& graded, const GroupResult& result) {
-  std::vector<std::string> losses;
-  for (const Loss& loss : result.losses) losses.push_back(loss_json(graded, result, loss));
-  return fmt::format(R"({{"id":{},"name":{},"stage":{},"points":{},"of":{},"losses":{}}})",
-                     json_quoted(result.group->id), json_quoted(result.group->name), result.stage,
-                     points_json(graded, result.points), problem::points_of(*result.group),
-                     story::json_array(losses));
+Json group_json(const Graded& graded, const GroupResult& result) {
+  const auto to_json = [&](const Loss& loss) { return loss_json(graded, result, loss); };
+  return {{"id", result.group->id},
+          {"name", result.group->name},
+          {"stage", result.stage},
+          {"points", points_json(graded, result.points)},
+          {"of", problem::points_of(*result.group)},
+          {"losses", Json::array_of(result.losses, to_json)}};
+}
+
+Json cost_json(const Cost& cost) {
+  return {{"run", word_of(cost.run)},
+          {"scenario", cost.scenario},
+          {"runs", cost.runs},
+          {"events", cost.events}};
+}
+
+Json not_searched_json(const NotSearched& one) {
+  return {{"exploration", one.exploration}, {"why", one.why.what}};
 }
 
 }  // namespace
 
-std::string grade_json(const Graded& graded) {
-  std::vector<std::string> groups;
-  for (const GroupResult& one : graded.grade.groups) groups.push_back(group_json(graded, one));
-  std::vector<std::string> costs;
-  for (const Cost& one : graded.grade.costs) {
-    costs.push_back(fmt::format(R"({{"run":{},"scenario":{},"runs":{},"events":{}}})",
-                                json_quoted(word_of(one.run)), json_quoted(one.scenario), one.runs,
-                                one.events));
-  }
-  std::vector<std::string> not_searched;
-  for (const NotSearched& one : graded.grade.not_searched) {
-    not_searched.push_back(fmt::format(R"({{"exploration":{},"why":{}}})",
-                                       json_quoted(one.exploration), json_quoted(one.why.what)));
-  }
-  return fmt::format(
-      R"({{"problem":{},"implementation":{},"score":{},"of":{},"passed":{},"stage":{},)"
-      R"("stage_reached":{},"runs":{},"events":{},"groups":{},"costs":{},"not_searched":{},)"
-      R"("efficiency":{},"reference":{}}})",
-      json_quoted(graded.problem->name), json_quoted(graded.implementation.word()),
-      points_json(graded, graded.grade.points), graded.grade.of,
-      graded.grade.passed(graded.pass) ? "true" : "false", graded.grade.stage,
-      graded.grade.stage_reached, graded.grade.runs, graded.grade.events, story::json_array(groups),
-      story::json_array(costs), story::json_array(not_searched), efficiency_json(graded.efficiency),
-      efficiency_json(graded.reference));
+Json grade_json(const Graded& graded) {
+  const Grade& grade = graded.grade;
+  const auto to_json = [&](const GroupResult& group) { return group_json(graded, group); };
+  return {{"problem", graded.problem->name},
+          {"implementation", graded.implementation.word()},
+          {"score", points_json(graded, grade.points)},
+          {"of", grade.of},
+          {"passed", grade.passed(graded.pass)},
+          {"stage", grade.stage},
+          {"stage_reached", grade.stage_reached},
+          {"runs", grade.runs},
+          {"events", grade.events},
+          {"groups", Json::array_of(grade.groups, to_json)},
+          {"costs", Json::array_of(grade.costs, cost_json)},
+          {"not_searched", Json::array_of(grade.not_searched, not_searched_json)},
+          {"efficiency", efficiency_json(graded.efficiency)},
+          {"reference", efficiency_json(graded.reference)}};
 }
 
 // By junit-10.xsd, against which Jenkins' xUnit plugin validates each report. Groups share their
@@ -148,23 +159,24 @@ std::string junit_suite(const Graded& graded, const std::vector<std::string>& st
 }
 
 // The formats are named, so that nothing that a program has said is taken for HTML.
-std::string gradescope_json(const Graded& graded, const std::vector<std::string>& stories) {
-  std::vector<std::string> tests;
+Json gradescope_json(const Graded& graded, const std::vector<std::string>& stories) {
+  Json tests = Json::array();
   for (std::size_t i = 0; i < stories.size(); ++i) {
     const GroupResult& one = graded.grade.groups[i];
-    tests.push_back(fmt::format(
-        R"({{"name":{},"number":{},"score":{},"max_score":{},"status":"{}","output":{},)"
-        R"("visibility":"visible"}})",
-        json_quoted(one.group->name), json_quoted(one.group->id), one.points,
-        problem::points_of(*one.group), one.losses.empty() ? "passed" : "failed",
-        json_quoted(stories[i])));
+    tests.push_back({{"name", one.group->name},
+                     {"number", one.group->id},
+                     {"score", one.points},
+                     {"max_score", problem::points_of(*one.group)},
+                     {"status", one.losses.empty() ? "passed" : "failed"},
+                     {"output", stories[i]},
+                     {"visibility", "visible"}});
   }
-  return fmt::format(
-      R"({{"score":{},"output":{},"output_format":"text","test_output_format":"text","tests":{}}})",
-      graded.grade.points,
-      json_quoted(fmt::format("{}: {} of {} points", graded.problem->title, graded.grade.points,
-                              graded.grade.of)),
-      story::json_array(tests));
+  return {{"score", graded.grade.points},
+          {"output", fmt::format("{}: {} of {} points", graded.problem->title, graded.grade.points,
+                                 graded.grade.of)},
+          {"output_format", "text"},
+          {"test_output_format", "text"},
+          {"tests", std::move(tests)}};
 }
 
 }  // namespace dsys::grading

@@ -1,6 +1,7 @@
 // A grade for other tools: the JSON of `--json`, JUnit XML, and Gradescope's results.json.
 #pragma once
 
+#include "common/formats/json.hpp"
 #include "common/grading/grade.hpp"
 
 #include <string>
@@ -18,12 +19,12 @@ struct ReportOptions {
 
 constexpr std::string_view xml_head = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
 
-std::string grade_json(const Graded& graded);
+Json grade_json(const Graded& graded);
 
 // Of a student of a class; without a name, of the only program.
 std::string junit_suite(const Graded& graded, const std::vector<std::string>& stories,
                         const std::string& student);
 
-std::string gradescope_json(const Graded& graded, const std::vector<std::string>& stories);
+Json gradescope_json(const Graded& graded, const std::vector<std::string>& stories);
 
 }  // namespace dsys::grading

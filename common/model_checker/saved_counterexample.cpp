@@ -3,7 +3,6 @@
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
 #include "common/formats/json.hpp"
-#include "common/formats/strict_json.hpp"
 #include "common/os/text_file.hpp"
 #include "common/terminal/terminal.hpp"
 
@@ -21,7 +20,7 @@ namespace {
 
 constexpr unsigned way_version = 2;
 
-bool is_way(const cli::OrderedJson& json) {
+bool is_way(const Json& json) {
   const auto is_text = [&](const char* name) {
     return json.contains(name) && json[name].is_string();
   };
@@ -46,19 +45,16 @@ constexpr std::array former_openings{FormerOpening{
 }  // namespace
 
 void save_way(const std::string& file, const SavedWay& way) {
+  // Raw steps stay on one line each. The closing bracket has its own line even if there are none.
+  const Json steps = way.steps.empty() ? Json::raw("[\n  ]") : Json::array_of(way.steps, Json::raw);
+  const Json json = {{"version", way_version},
+                     {"problem", way.problem},
+                     {"exploration", way.exploration},
+                     {"opening", way.opening.value()},
+                     {"implementation", way.implementation},
+                     {"steps", steps}};
   screen::Terminal out("--save", file);
-  out.line("{");
-  out.line(fmt::format(R"(  "version": {},)", way_version));
-  out.line(fmt::format(R"(  "problem": {},)", json_quoted(way.problem)));
-  out.line(fmt::format(R"(  "exploration": {},)", json_quoted(way.exploration)));
-  out.line(fmt::format(R"(  "opening": {},)", json_quoted(way.opening.value())));
-  out.line(fmt::format(R"(  "implementation": {},)", json_quoted(way.implementation)));
-  out.line(R"(  "steps": [)");
-  for (std::size_t i = 0; i < way.steps.size(); ++i) {
-    out.line("    " + way.steps[i] + (i + 1 < way.steps.size() ? "," : ""));
-  }
-  out.line("  ]");
-  out.line("}");
+  out.line(json.dump(2));
   out.finish();
 }
 
@@ -68,10 +64,11 @@ SavedWay read_way(const std::string& file) {
   const std::optional<std::string> text = read_text_file(file, size_max);
   if (!text) throw UsageError("cannot be read");
   JsonFault fault;
-  if (!parse_strictly(*text, fault)) {
+  const std::optional<Json> parsed = parse_strictly(*text, fault);
+  if (!parsed) {
     throw UsageError(fmt::format("{}; it {}", complaint_with_place(*text, fault), right));
   }
-  const cli::OrderedJson json = cli::OrderedJson::parse(*text);
+  const Json& json = *parsed;
   const bool has_version = json.contains("version") && json["version"].is_number();
   if (has_version && json["version"] > way_version) {
     throw UsageError(
@@ -82,9 +79,9 @@ SavedWay read_way(const std::string& file) {
   SavedWay way{.problem = json["problem"].get<std::string>(),
                .exploration = json["exploration"].get<std::string>(),
                .implementation = json["implementation"].get<std::string>()};
-  for (const cli::OrderedJson& step : json["steps"]) way.steps.push_back(step.dump());
+  for (const Json& step : json["steps"]) way.steps.push_back(step.dump());
   if (!has_version || json["version"] < way_version) return way;
-  if (!json.value("opening", cli::OrderedJson()).is_string())
+  if (!json.value("opening", Json()).is_string())
     throw UsageError("has no text \"opening\"; it " + right);
   way.opening = json["opening"].get<std::string>();
   return way;

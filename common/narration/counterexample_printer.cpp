@@ -42,22 +42,22 @@ void print_entry(const trace::Entry& entry, screen::Terminal& terminal) {
 }  // namespace
 
 std::string words_of_step(const std::string& text) {
-  const cli::OrderedJson step = cli::OrderedJson::parse(text, nullptr, false);
+  const Json step = Json::try_parse(text).value_or(Json());
   const auto member = [&](const char* name) {
     return step.contains(name) && step[name].is_string() ? step[name].get<std::string>() : "";
   };
   std::string words = member("step");
   if (step.contains("message")) {
-    const cli::OrderedJson& message = step["message"];
+    const Json& message = step["message"];
     words += fmt::format(" {}->{} {}", member("from"), member("node"),
-                         message.value("type", std::string()));
+                         message.value("type", "").as_string());
     for (const auto& [name, value] : message.items()) {
       if (name != "type") words += fmt::format(" {}={}", name, value.dump());
     }
     return words;
   }
   words += " " + member("node");
-  if (step.contains("timer")) words += " " + step["timer"].value("type", std::string());
+  if (step.contains("timer")) words += " " + step["timer"].value("type", "").as_string();
   return words;
 }
 
@@ -208,25 +208,29 @@ void print_reference_way(const problem::Problem& problem, const search::Explorat
                   path.broken ? path.broken->text.id : "no guarantee"));
 }
 
-std::string exploration_members(const search::Exploration& exploration,
-                                const problem::Explored& explored) {
+Json exploration_members(const search::Exploration& exploration,
+                         const problem::Explored& explored) {
   const search::SearchOutcome& outcome = explored.outcome;
   constexpr std::array<std::string_view, 7> ends{"complete", "violation", "states", "transitions",
                                                  "calls",    "memory",    "depth"};
-  return fmt::format(
-      R"("exploration":{},"nodes":{},"bounds":{},"end":{},"states":{},"transitions":{},)"
-      R"("depth":{},"frontier":{},"cut_off":{},"handler_calls":{},"asymmetry":{},"failure":{},)"
-      R"("violation":{},"steps":{})",
-      json_quoted(exploration.name), exploration.nodes, json_quoted(exploration.bounds_text()),
-      json_quoted(explored.failure        ? "not_searched"
-                  : explored.path.failure ? "failure"
-                                          : ends[static_cast<std::size_t>(outcome.end)]),
-      outcome.counts.states, outcome.counts.transitions, outcome.counts.depth,
-      outcome.counts.frontier, outcome.counts.cut_off, explored.handler_calls,
-      explored.asymmetry.empty() ? "null" : json_quoted(explored.asymmetry),
-      failure_json(explored.failure ? explored.failure : explored.path.failure),
-      explored.path.broken ? verdict_json(*explored.path.broken) : "null",
-      json_array(explored.path.steps));
+  const std::string_view end = explored.failure ? "not_searched"
+                               : explored.path.failure
+                                   ? "failure"
+                                   : ends[static_cast<std::size_t>(outcome.end)];
+  return {{"exploration", exploration.name},
+          {"nodes", exploration.nodes},
+          {"bounds", exploration.bounds_text()},
+          {"end", end},
+          {"states", outcome.counts.states},
+          {"transitions", outcome.counts.transitions},
+          {"depth", outcome.counts.depth},
+          {"frontier", outcome.counts.frontier},
+          {"cut_off", outcome.counts.cut_off},
+          {"handler_calls", explored.handler_calls},
+          {"asymmetry", Json::string_or_null(explored.asymmetry)},
+          {"failure", failure_json(explored.failure ? explored.failure : explored.path.failure)},
+          {"violation", explored.path.broken ? verdict_json(*explored.path.broken) : Json()},
+          {"steps", Json::array_of(explored.path.steps, Json::raw)}};
 }
 
 }  // namespace dsys::story

@@ -1,6 +1,7 @@
 // What a search came to, on the screen and as JSON.
 #pragma once
 
+#include "common/formats/json.hpp"
 #include "common/model_checker/exploration.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
@@ -37,9 +38,8 @@ void print_end_of_way(const problem::Path& path, screen::Terminal& terminal);
 void print_reference_way(const problem::Problem& problem, const search::Exploration& exploration,
                          const problem::Path& flawed, screen::Terminal& terminal);
 
-// Members of a JSON object, without its braces.
-std::string exploration_members(const search::Exploration& exploration,
-                                const problem::Explored& explored);
+// An object that describes the search and its outcome. Callers merge it into their documents.
+Json exploration_members(const search::Exploration& exploration, const problem::Explored& explored);
 
 // "deliver n1->n2 AppendEntries term=1 ...": a step in JSON, for a reader.
 std::string words_of_step(const std::string& text);

@@ -1,5 +1,6 @@
 #include "common/narration/failure_summary.hpp"
 
+#include "common/formats/json.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
@@ -66,16 +67,13 @@ void print_breakdown(const problem::Problem& problem, const Breakdown& breakdown
                 fmt::format("dsys {} --trace messages", command_words(problem, again)), terminal);
 }
 
-std::string breakdown_members(const problem::Problem& problem,
-                              const std::optional<Breakdown>& breakdown,
-                              const std::string& implementation) {
-  if (!breakdown) return R"("violations":[],"failure":null,"shrunk":null)";
-  std::vector<std::string> broken;
-  for (const check::Verdict& one : breakdown->broken) broken.push_back(verdict_json(one));
-  return fmt::format(R"("violations":{},"failure":{},"shrunk":{})", json_array(broken),
-                     failure_json(breakdown->failure),
-                     shrunk_json(problem, std::string(breakdown->scenario->name), implementation,
-                                 breakdown->shrunk));
+Json breakdown_members(const problem::Problem& problem, const std::optional<Breakdown>& breakdown,
+                       const std::string& implementation) {
+  if (!breakdown) return {{"violations", Json::array()}, {"failure", nullptr}, {"shrunk", nullptr}};
+  return {{"violations", Json::array_of(breakdown->broken, verdict_json)},
+          {"failure", failure_json(breakdown->failure)},
+          {"shrunk", shrunk_json(problem, std::string(breakdown->scenario->name), implementation,
+                                 breakdown->shrunk)}};
 }
 
 std::string_view first_broken(const std::vector<check::Verdict>& broken) {

@@ -1,6 +1,7 @@
 // A run that broke something, as `check` keeps it and tells of it.
 #pragma once
 
+#include "common/formats/json.hpp"
 #include "common/narration/shrunk_run.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
@@ -37,9 +38,8 @@ void shrink(Breakdown& breakdown, const problem::Problem& problem,
 void print_breakdown(const problem::Problem& problem, const Breakdown& breakdown,
                      const std::string& implementation, screen::Terminal& terminal);
 
-// "violations", "failure" and "shrunk", without braces; of none if nothing broke.
-std::string breakdown_members(const problem::Problem& problem,
-                              const std::optional<Breakdown>& breakdown,
-                              const std::string& implementation);
+// An object with "violations", "failure", and "shrunk", which are empty or null if the run passed.
+Json breakdown_members(const problem::Problem& problem, const std::optional<Breakdown>& breakdown,
+                       const std::string& implementation);
 
 }  // namespace dsys::story

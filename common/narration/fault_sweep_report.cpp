@@ -1,5 +1,6 @@
 #include "common/narration/fault_sweep_report.hpp"
 
+#include "common/formats/json.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/os/parallel_for.hpp"
 #include "common/problem/implementation_choice.hpp"
@@ -154,25 +155,24 @@ void print_every_fault(const problem::Problem& problem, const EveryFault& tried,
   print_breakdown(problem, *tried.first, implementation, terminal);
 }
 
-std::string every_fault_json(const problem::Problem& problem, const EveryFault& tried,
-                             const std::string& implementation) {
-  std::string broken_by;
-  for (const auto& [mishap, runs] : tried.broken_by) {
-    broken_by += fmt::format(R"({}{}:{})", broken_by.empty() ? "" : ",",
-                             json_quoted(to_string(mishap)), runs);
-  }
-  std::vector<std::string> moments;
-  for (const CrashPoint& one : tried.moments) {
-    moments.push_back(
-        fmt::format(R"({{"after":{},"ends":{}}})", json_quoted(one.after), texts_json(one.ends)));
-  }
-  return fmt::format(R"({{"name":{},"id":{},"places":{},"runs":{},"events":{},"broken_runs":{},)"
-                     R"("broken_by":{{{}}},"moments":{},"faults":{},{}}})",
-                     json_quoted(tried.scenario->name), json_quoted(tried.scenario->id),
-                     tried.places, tried.runs, tried.events, tried.broken_runs, broken_by,
-                     json_array(moments),
-                     tried.first ? texts_json(tried.first->run.faults) : "null",
-                     breakdown_members(problem, tried.first, implementation));
+Json every_fault_json(const problem::Problem& problem, const EveryFault& tried,
+                      const std::string& implementation) {
+  Json broken_by = Json::object();
+  for (const auto& [mishap, runs] : tried.broken_by) broken_by[to_string(mishap)] = runs;
+  const auto crash_point_json = [](const CrashPoint& one) {
+    return Json{{"after", one.after}, {"ends", one.ends}};
+  };
+  Json json = {{"name", tried.scenario->name},
+               {"id", tried.scenario->id},
+               {"places", tried.places},
+               {"runs", tried.runs},
+               {"events", tried.events},
+               {"broken_runs", tried.broken_runs},
+               {"broken_by", broken_by},
+               {"moments", Json::array_of(tried.moments, crash_point_json)},
+               {"faults", tried.first ? Json(tried.first->run.faults) : Json()}};
+  json.update(breakdown_members(problem, tried.first, implementation));
+  return json;
 }
 
 }  // namespace dsys::story

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "common/fault_injection/fault_sweep.hpp"
+#include "common/formats/json.hpp"
 #include "common/narration/failure_summary.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
@@ -53,7 +54,7 @@ void print_every_fault(const problem::Problem& problem, const EveryFault& tried,
 // {"name":"election","id":"RF-SC2","places":63,"runs":212,"events":12345,"broken_runs":0,
 //  "broken_by":{"lost":0,...},"moments":[{"after":"n1 sends Vote","ends":["committed"]}],
 //  "faults":[...] or null,"violations":[],"failure":null,"shrunk":null}
-std::string every_fault_json(const problem::Problem& problem, const EveryFault& tried,
-                             const std::string& implementation);
+Json every_fault_json(const problem::Problem& problem, const EveryFault& tried,
+                      const std::string& implementation);
 
 }  // namespace dsys::story

@@ -1,5 +1,6 @@
 #include "common/narration/flaw_story_printer.hpp"
 
+#include "common/formats/json.hpp"
 #include "common/narration/lanes.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
@@ -104,24 +105,27 @@ void print_flaw_story(const problem::Problem& problem, const check::Flaw& flaw,
                 terminal);
 }
 
-std::string flaw_story_json(const story::FlawStory& told) {
-  std::vector<std::string> steps;
-  for (const story::Step& step : told.steps) {
+Json flaw_story_json(const story::FlawStory& told) {
+  const auto step_json = [](const story::Step& step) {
     const trace::Entry& note = step.note;
-    steps.push_back(
-        fmt::format(R"({{"event":{},"time_ns":{},"node":{},"text":{},"bare":{}}})", note.number,
-                    note.time.count(),
-                    note.kind == EventKind::fault ? "null" : json_quoted(to_string(note.node)),
-                    json_quoted(step.text()), step.is_bare));
-  }
-  return fmt::format(
-      R"({{"scenario":{},"seed":{},"search":{},"events":{},"before":{},"steps":{},"mistake":{},)"
-      R"("wrong":{},"after":{},"verdict":{},"reference":{},"reference_holds":{}}})",
-      told.scenario ? json_quoted(told.scenario->name) : "null", told.seed,
-      told.search != nullptr ? json_quoted(told.search->name) : "null", told.entries.size(),
-      json_quoted(told.before), json_array(steps), told.mistake, json_quoted(told.wrong),
-      json_quoted(told.after), verdict_json(told.verdict), json_quoted(told.reference),
-      told.reference_holds);
+    return Json{{"event", note.number},
+                {"time_ns", note.time.count()},
+                {"node", note.kind == EventKind::fault ? Json() : Json(to_string(note.node))},
+                {"text", step.text()},
+                {"bare", step.is_bare}};
+  };
+  return {{"scenario", told.scenario ? Json(told.scenario->name) : Json()},
+          {"seed", told.seed},
+          {"search", told.search != nullptr ? Json(told.search->name) : Json()},
+          {"events", told.entries.size()},
+          {"before", told.before},
+          {"steps", Json::array_of(told.steps, step_json)},
+          {"mistake", told.mistake},
+          {"wrong", told.wrong},
+          {"after", told.after},
+          {"verdict", verdict_json(told.verdict)},
+          {"reference", told.reference},
+          {"reference_holds", told.reference_holds}};
 }
 
 }  // namespace dsys::story

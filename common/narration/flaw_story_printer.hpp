@@ -1,12 +1,11 @@
 // The story of a flaw, on the screen and as JSON.
 #pragma once
 
+#include "common/formats/json.hpp"
 #include "common/narration/flaw_story.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/problem/problem.hpp"
 #include "common/terminal/terminal.hpp"
-
-#include <string>
 
 namespace dsys::story {
 
@@ -15,6 +14,6 @@ void print_flaw_story(const problem::Problem& problem, const check::Flaw& flaw,
                       const story::FlawStory& told, LaneChoice lanes, screen::Terminal& terminal);
 
 // "told" in the document of `break`: see apps/dsys/README.md.
-std::string flaw_story_json(const story::FlawStory& told);
+Json flaw_story_json(const story::FlawStory& told);
 
 }  // namespace dsys::story

@@ -2,6 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/problem/problem.hpp"
@@ -287,40 +288,28 @@ void print_verdicts(const check::RunResult& result, screen::Terminal& terminal) 
   }
 }
 
-std::string verdict_json(const check::Verdict& verdict) {
-  return fmt::format(
-      R"({{"id":{},"name":{},"kind":{},"outcome":{},"reason":{},"event":{},"time_ns":{},)"
-      R"("sentence":{},"source":{}}})",
-      json_quoted(verdict.text.id), json_quoted(verdict.text.name),
-      json_quoted(check::to_string(verdict.text.kind)), json_quoted(word_of(verdict.outcome)),
-      json_quoted(verdict.reason), verdict.event, verdict.time.count(),
-      json_quoted(verdict.text.sentence), json_quoted(verdict.text.source));
+Json verdict_json(const check::Verdict& verdict) {
+  return {{"id", verdict.text.id},
+          {"name", verdict.text.name},
+          {"kind", check::to_string(verdict.text.kind)},
+          {"outcome", word_of(verdict.outcome)},
+          {"reason", verdict.reason},
+          {"event", verdict.event},
+          {"time_ns", verdict.time.count()},
+          {"sentence", verdict.text.sentence},
+          {"source", verdict.text.source}};
 }
 
-std::string failure_json(const std::optional<check::RunFailure>& failure) {
-  if (!failure) return "null";
-  return fmt::format(
-      R"({{"node":"{}","what":{},"given":{},"last_words":{},"event":{},"time_ns":{}}})",
-      failure->node, json_quoted(failure->what), json_quoted(failure->given),
-      json_quoted(failure->last_words), failure->event, failure->time.count());
+Json failure_json(const std::optional<check::RunFailure>& failure) {
+  if (!failure) return nullptr;
+  return {{"node", to_string(failure->node)}, {"what", failure->what},
+          {"given", failure->given},          {"last_words", failure->last_words},
+          {"event", failure->event},          {"time_ns", failure->time.count()}};
 }
 
-std::string trace_json(std::span<const trace::Entry> entries) {
-  std::vector<std::string> lines;
-  lines.reserve(entries.size());
-  for (const trace::Entry& entry : entries) lines.push_back(trace::json_line(entry));
-  return json_array(lines);
-}
-
-std::string texts_json(const std::vector<std::string>& texts) {
-  std::vector<std::string> quoted;
-  quoted.reserve(texts.size());
-  for (const std::string& text : texts) quoted.push_back(json_quoted(text));
-  return json_array(quoted);
-}
-
-std::string json_array(const std::vector<std::string>& elements) {
-  return fmt::format("[{}]", fmt::join(elements, ","));
+Json trace_json(std::span<const trace::Entry> entries) {
+  return Json::array_of(
+      entries, [](const trace::Entry& entry) { return Json::raw(trace::json_line(entry)); });
 }
 
 }  // namespace dsys::story

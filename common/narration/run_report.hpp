@@ -2,6 +2,7 @@
 // repeats it.
 #pragma once
 
+#include "common/formats/json.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/problem/problem.hpp"
 #include "common/properties/run.hpp"
@@ -64,11 +65,9 @@ void print_broken(const check::Verdict& verdict, const std::string& where,
 void print_failure(const check::RunFailure& failure, screen::Terminal& terminal);
 void print_storm(screen::Terminal& terminal);
 
-// JSON texts, as documented in apps/dsys/README.md.
-std::string verdict_json(const check::Verdict& verdict);
-std::string failure_json(const std::optional<check::RunFailure>& failure);
-std::string trace_json(std::span<const trace::Entry> entries);
-std::string texts_json(const std::vector<std::string>& texts);
-std::string json_array(const std::vector<std::string>& elements);
+// Parts of the --json output, as documented in apps/dsys/README.md.
+Json verdict_json(const check::Verdict& verdict);
+Json failure_json(const std::optional<check::RunFailure>& failure);
+Json trace_json(std::span<const trace::Entry> entries);
 
 }  // namespace dsys::story

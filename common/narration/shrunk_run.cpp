@@ -3,6 +3,7 @@
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
@@ -153,9 +154,11 @@ std::string listed(const std::vector<std::string>& parts) {
   return fmt::format("{} and {}", fmt::join(parts.begin(), parts.end() - 1, ", "), parts[last]);
 }
 
-std::string size_json(const RunSize& size) {
-  return fmt::format(R"("events":{},"nodes":{},"others":{},"faults":{})", size.events, size.nodes,
-                     size.others, size.faults);
+Json size_json(const RunSize& size) {
+  return {{"events", size.events},
+          {"nodes", size.nodes},
+          {"others", size.others},
+          {"faults", size.faults}};
 }
 
 }  // namespace
@@ -196,19 +199,21 @@ RunSpec shrunk_demo(const std::string& scenario, const std::string& implementati
   return demo;
 }
 
-std::string shrunk_json(const problem::Problem& problem, const std::string& scenario,
-                        const std::string& implementation, const std::optional<ShrunkRun>& run) {
-  if (!run) return "null";
+Json shrunk_json(const problem::Problem& problem, const std::string& scenario,
+                 const std::string& implementation, const std::optional<ShrunkRun>& run) {
+  if (!run) return nullptr;
   const check::Verdict* const verdict = run->verdict();
-  return fmt::format(
-      R"({{{},"from":{{{}}},"script":{},"without":{},"length_ns":{},"runs":{},"verdict":{},)"
-      R"("failure":{},"replay":{}}})",
-      size_json(run->after), size_json(run->before), texts_json(run->result.script),
-      texts_json(run->options.absent), run->result.ending.time.count(), run->runs,
-      verdict == nullptr ? "null" : verdict_json(*verdict), failure_json(run->result.failure),
-      json_quoted(
-          fmt::format("dsys {} --trace all",
-                      command_words(problem, shrunk_demo(scenario, implementation, *run)))));
+  const std::string command = command_words(problem, shrunk_demo(scenario, implementation, *run));
+  Json json = size_json(run->after);
+  json.update({{"from", size_json(run->before)},
+               {"script", run->result.script},
+               {"without", run->options.absent},
+               {"length_ns", run->result.ending.time.count()},
+               {"runs", run->runs},
+               {"verdict", verdict == nullptr ? Json() : verdict_json(*verdict)},
+               {"failure", failure_json(run->result.failure)},
+               {"replay", fmt::format("dsys {} --trace all", command)}});
+  return json;
 }
 
 }  // namespace dsys::story

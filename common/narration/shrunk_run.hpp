@@ -2,6 +2,7 @@
 #pragma once
 
 #include "common/fault_injection/shrinker.hpp"
+#include "common/formats/json.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
@@ -64,7 +65,7 @@ RunSpec shrunk_demo(const std::string& scenario, const std::string& implementati
 //    "from":{"events":1335,"nodes":5,"others":1,"faults":6},
 //    "script":["300ms crash n1"],"without":["c2"],"length_ns":745028000,"runs":57,
 //    "verdict":{...} or null,"failure":{...} or null,"replay":"dsys raft demo ..."}
-std::string shrunk_json(const problem::Problem& problem, const std::string& scenario,
-                        const std::string& implementation, const std::optional<ShrunkRun>& run);
+Json shrunk_json(const problem::Problem& problem, const std::string& scenario,
+                 const std::string& implementation, const std::optional<ShrunkRun>& run);
 
 }  // namespace dsys::story

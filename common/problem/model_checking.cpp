@@ -1,12 +1,13 @@
 // Searches, and paths that a search has found.
-#include "common/node_protocol/value_reader.hpp"
-#include "common/node_protocol/state_node.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
+#include "common/formats/json.hpp"
+#include "common/model_checker/explorer.hpp"
+#include "common/node_protocol/state_node.hpp"
+#include "common/node_protocol/value_reader.hpp"
 #include "common/problem/game.hpp"
 #include "common/problem/problem.hpp"
-#include "common/model_checker/explorer.hpp"
 #include "common/trace/trace.hpp"
 #include "common/trace/value_text.hpp"
 
@@ -38,20 +39,23 @@ constexpr std::array<std::pair<std::string_view, search::StepKind>, 8> step_word
      {"restart", search::StepKind::restart},
      {"wait", search::StepKind::wait}}};
 
-std::string step_json(const search::Step& step) {
+Json tagged_json(const AnyValue& value) {
+  std::string text;
+  append_tagged_json(text, value.value());
+  return Json::raw(std::move(text));
+}
+
+Json step_json(const search::Step& step) {
   const auto* const word = std::find_if(step_words.begin(), step_words.end(),
                                         [&](const auto& one) { return one.second == step.kind; });
-  std::string text = fmt::format(R"({{"step":"{}","node":"{}")", word->first, step.node);
+  Json json = {{"step", word->first}, {"node", to_string(step.node)}};
   if (step.message != nullptr) {
-    text += fmt::format(R"(,"from":"{}","message":)", step.from);
-    append_tagged_json(text, step.message->value());
+    json["from"] = to_string(step.from);
+    json["message"] = tagged_json(*step.message);
   }
-  if (step.timer != nullptr) {
-    text += R"(,"timer":)";
-    append_tagged_json(text, step.timer->value());
-  }
-  if (step.variant != 0) text += fmt::format(R"(,"variant":{})", step.variant);
-  return text + "}";
+  if (step.timer != nullptr) json["timer"] = tagged_json(*step.timer);
+  if (step.variant != 0) json["variant"] = step.variant;
+  return json;
 }
 
 // A step with what it points to.
@@ -234,7 +238,7 @@ class Expedition {
   Path tell(const std::vector<std::uint32_t>& labels, Observer* observer = nullptr) {
     Path path;
     for (const std::uint32_t label : labels) {
-      path.steps.push_back(step_json(explorer_.step_of(label)));
+      path.steps.push_back(step_json(explorer_.step_of(label)).dump());
     }
     Told told(properties_);
     told.other = observer;
@@ -282,7 +286,7 @@ Moves Game::moves_behind(const Moves& way) {
   Moves moves;
   for (const std::uint32_t label : expedition_->explorer_.labels_behind(labels_of(way))) {
     const search::Step step = expedition_->explorer_.step_of(label);
-    moves.push_back({label, step, step_json(step)});
+    moves.push_back({label, step, step_json(step).dump()});
   }
   return moves;
 }

@@ -25,7 +25,7 @@ using bridge::TypeGroup;
 // A call with more arguments than that is read by nobody.
 constexpr std::size_t fields_by_place_max = 6;
 
-bool is_blank(const Type& type, const cli::Json& standard) {
+bool is_blank(const Type& type, const Json& standard) {
   if (standard.is_null() || type.kind == TypeKind::structure) return true;
   if (standard.is_array()) return standard.empty();
   const std::string text = standard.is_string() ? standard.get<std::string>() : "?";
@@ -37,13 +37,13 @@ bool may_be_null(const Type& type) {
 }
 
 // As in a comment: "default 150ms".
-std::string told(const Type& type, const cli::Json& standard) {
+std::string told(const Type& type, const Json& standard) {
   return type.kind == TypeKind::duration ? to_string(Duration(standard.get<std::int64_t>()))
                                          : standard.dump();
 }
 
-cli::Json field_json(const Language& language, const FieldType& field) {
-  const cli::Json standard = cli::Json::parse(field.standard);
+Json field_json(const Language& language, const FieldType& field) {
+  const Json standard = Json::parse(field.standard).sorted();
   const TypeKind kind = field.holds->kind;
   const std::string name = language.name_of(field.name, "fields");
   const bool blank = is_blank(*field.holds, standard);
@@ -74,9 +74,9 @@ constexpr std::array<GroupStyle, 6> group_styles{{{"values", "Values inside othe
                                                   {"outputs", "Outputs", "Output"},
                                                   {"config", "Configuration", "Value"}}};
 
-cli::Json type_json(const Language& language, const NamedType& type, const GroupStyle& style) {
+Json type_json(const Language& language, const NamedType& type, const GroupStyle& style) {
   const bool is_made = style.name != "config";  // it is only read
-  cli::Json fields = cli::Json::array();
+  Json fields = Json::array();
   for (const FieldType& field : type.fields) fields.push_back(field_json(language, field));
   return {{"name", type.name},
           {"kind", style.kind},
@@ -87,8 +87,8 @@ cli::Json type_json(const Language& language, const NamedType& type, const Group
           {"arguments", with_places(fields)}};
 }
 
-cli::Json enumeration_json(const Language& language, const Type& enumeration) {
-  cli::Json enumerators = cli::Json::array();
+Json enumeration_json(const Language& language, const Type& enumeration) {
+  Json enumerators = Json::array();
   for (const Enumerator& one : enumeration.enumerators) {
     const std::string wire(one.name);
     enumerators.push_back({{"wire", wire}, {"enumerator", language.name_of(wire, "enumerators")}});
@@ -104,9 +104,8 @@ const TypeGroup& group_named(const std::vector<TypeGroup>& protocol, std::string
   return *found;
 }
 
-cli::Json names_in(const std::vector<TypeGroup>& protocol,
-                   std::initializer_list<const char*> groups) {
-  cli::Json names = cli::Json::array();
+Json names_in(const std::vector<TypeGroup>& protocol, std::initializer_list<const char*> groups) {
+  Json names = Json::array();
   for (const char* const group : groups) {
     for (const NamedType& type : group_named(protocol, group).types) {
       names.push_back({{"name", type.name}});
@@ -115,26 +114,25 @@ cli::Json names_in(const std::vector<TypeGroup>& protocol,
   return with_places(std::move(names));
 }
 
-cli::Json groups_json(const Language& language, const std::vector<TypeGroup>& protocol) {
-  cli::Json groups = cli::Json::array();
-  cli::Json enumerations = cli::Json::array();
+Json groups_json(const Language& language, const std::vector<TypeGroup>& protocol) {
+  Json groups = Json::array();
+  Json enumerations = Json::array();
   for (const Type* const one : bridge::enumerations_in(protocol)) {
     enumerations.push_back(enumeration_json(language, *one));
   }
   if (!enumerations.empty()) {
     groups.push_back({{"title", "Enumerations"},
                       {"enumerations", std::move(enumerations)},
-                      {"types", cli::Json::array()}});
+                      {"types", Json::array()}});
   }
   for (const GroupStyle& style : group_styles) {
-    cli::Json types = cli::Json::array();
+    Json types = Json::array();
     for (const NamedType& type : group_named(protocol, style.name).types) {
       types.push_back(type_json(language, type, style));
     }
     if (types.empty()) continue;
-    groups.push_back({{"title", style.title},
-                      {"enumerations", cli::Json::array()},
-                      {"types", std::move(types)}});
+    groups.push_back(
+        {{"title", style.title}, {"enumerations", Json::array()}, {"types", std::move(types)}});
   }
   return groups;
 }
@@ -160,14 +158,14 @@ bool has_durations(const std::vector<TypeGroup>& protocol) {
 KitFile declare_types(const problem::Problem& problem, std::string_view language_template) {
   const Language language{language_template};
   const std::vector<TypeGroup> protocol = problem.protocol();
-  const cli::Json values{{"problem", problem.name},
-                         {"role", problem.role},
-                         {"durations", has_durations(protocol)},
-                         {"messages", names_in(protocol, {"messages"})},
-                         {"timers", names_in(protocol, {"timers"})},
-                         {"config", names_in(protocol, {"config"})},
-                         {"arriving", names_in(protocol, {"messages", "timers", "records"})},
-                         {"groups", groups_json(language, protocol)}};
+  const Json values{{"problem", problem.name},
+                    {"role", problem.role},
+                    {"durations", has_durations(protocol)},
+                    {"messages", names_in(protocol, {"messages"})},
+                    {"timers", names_in(protocol, {"timers"})},
+                    {"config", names_in(protocol, {"config"})},
+                    {"arriving", names_in(protocol, {"messages", "timers", "records"})},
+                    {"groups", groups_json(language, protocol)}};
   return language.filled(values);
 }
 

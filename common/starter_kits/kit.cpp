@@ -3,7 +3,6 @@
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
 #include "common/formats/json.hpp"
-#include "common/formats/strict_json.hpp"
 #include "common/node_protocol/program.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/os/text_file.hpp"
@@ -40,17 +39,17 @@ constexpr std::string_view example_kit =
     R"({"problem":"raft","build":[["c++","-o","node","node.cpp"]],"run":["./node"]})";
 
 // Words are shown as they are, since a shell may be given them again.
-bool is_word(const cli::Json& json) {
-  return json.is_string() && json == printable(json.get_ref<const std::string&>());
+bool is_word(const Json& json) {
+  return json.is_string() && json.as_string() == printable(json.as_string());
 }
 
-bool is_word_list(const cli::Json& json) {
+bool is_word_list(const Json& json) {
   return json.is_array() && !json.empty() && std::all_of(json.begin(), json.end(), is_word);
 }
 
-bool is_kit(const cli::Json& json) {
+bool is_kit(const Json& json) {
   if (!json.is_object() || !json.contains("problem") || !json.contains("run")) return false;
-  const cli::Json build = json.value("build", cli::Json::array());
+  const Json build = json.value("build", Json::array());
   return json["problem"].is_string() && is_word_list(json["run"]) && build.is_array() &&
          std::all_of(build.begin(), build.end(), is_word_list);
 }
@@ -67,16 +66,16 @@ Kit read_kit(const std::string& directory) {
                     in_quotes(directory)));
   }
   JsonFault fault;
-  const cli::Json json = parse_strictly(*text, fault).value_or(cli::Json());
+  const Json json = parse_strictly(*text, fault).value_or(Json());
   if (!is_kit(json)) {
     throw UsageError(fmt::format(
         "{}: {}must be an object such as {}", in_quotes(path),
         fault.complaint.empty() ? "" : complaint_with_place(*text, fault) + "; it ", example_kit));
   }
-  const cli::Json language = json.value("language", cli::Json());
+  const Json language = json.value("language", Json());
   return {.directory = directory,
           .problem = json["problem"].get<std::string>(),
-          .build = json.value("build", std::vector<WordList>{}),
+          .build = json.value("build", Json::array()).get<std::vector<WordList>>(),
           .run = json["run"].get<WordList>(),
           .language = language.is_string() ? language.get<std::string>() : ""};
 }

@@ -2,6 +2,7 @@
 
 #include "common/core/assert.hpp"
 #include "common/core/time.hpp"
+#include "common/formats/json.hpp"
 #include "common/starter_kits/template.hpp"
 
 #include <fmt/format.h>
@@ -92,7 +93,7 @@ std::string Language::type_of(const Type& type, Boxed boxed) const {
   return with_inside(text, "{}", type_of(*type.element, Boxed::yes));
 }
 
-std::string Language::standard_of(const Type& type, const cli::Json& value) const {
+std::string Language::standard_of(const Type& type, const Json& value) const {
   switch (type.kind) {
     case TypeKind::boolean:
       return word(value.get<bool>() ? "true" : "false");
@@ -167,14 +168,14 @@ std::string Language::duration_of(std::int64_t nanoseconds) const {
   return with_inside(word("milliseconds"), "{}", std::to_string(duration / 1ms));
 }
 
-std::string Language::list_of(const Type& inside, const cli::Json& values) const {
+std::string Language::list_of(const Type& inside, const Json& values) const {
   if (values.empty()) return word("empty list");
   std::vector<std::string> elements;
-  for (const cli::Json& value : values) elements.push_back(standard_of(inside, value));
+  for (const Json& value : values) elements.push_back(standard_of(inside, value));
   return with_inside(word("list of"), "{}", fmt::format("{}", fmt::join(elements, ", ")));
 }
 
-KitFile Language::filled(const cli::Json& values) const {
+KitFile Language::filled(const Json& values) const {
   return {.path = word("file"),
           .text = with_blank_lines(fill_template(body_, values), std::stoul(word("blank lines")))};
 }

@@ -46,16 +46,16 @@ class Language {
   std::string name_of(const std::string& wire, const std::string& style) const;
   std::string enumerator_of(std::string_view type, const std::string& wire) const;
   std::string type_of(const Type& type, Boxed boxed = Boxed::no) const;
-  std::string standard_of(const Type& type, const cli::Json& value) const;
+  std::string standard_of(const Type& type, const Json& value) const;
 
-  KitFile filled(const cli::Json& values) const;
+  KitFile filled(const Json& values) const;
 
  private:
   bool lists(const std::string& name, const std::string& one) const;
   std::string cased(const std::string& wire, std::string_view style) const;
   const std::string& word_for(const Type& type, Boxed boxed) const;
   std::string duration_of(std::int64_t nanoseconds) const;
-  std::string list_of(const Type& inside, const cli::Json& values) const;
+  std::string list_of(const Type& inside, const Json& values) const;
 
   std::map<std::string, std::string> words_;
   std::string body_;

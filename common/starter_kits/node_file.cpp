@@ -20,7 +20,7 @@ std::string with_small_initial(std::string name) {
   return name;
 }
 
-void set_list(cli::Json& owner, const std::string& name, const std::vector<cli::Json>& elements) {
+void set_list(Json& owner, const std::string& name, const std::vector<Json>& elements) {
   owner[name] = with_places(elements);
   owner["has_" + name] = !elements.empty();
 }
@@ -32,7 +32,7 @@ class FirstFileValues {
                   const Language& language)
       : handlers_(handlers), language_name_(language_name), language_(language) {}
 
-  cli::Json gather(const problem::Problem& problem) {
+  Json gather(const problem::Problem& problem) {
     values_["problem"] = problem.name;
     add_protocol(problem.protocol());
     for (const Statement& statement : handlers_.statements) add(statement);
@@ -86,17 +86,17 @@ class FirstFileValues {
     }
   }
 
-  cli::Json enumeration_of(const std::string& name) const {
-    std::vector<cli::Json> enumerators;
+  Json enumeration_of(const std::string& name) const {
+    std::vector<Json> enumerators;
     for (const std::string& wire : handlers_.enumerations.at(name)) {
       enumerators.push_back({{"enumerator", language_.name_of(wire, "enumerators")}});
     }
-    cli::Json enumeration{{"name", name}};
+    Json enumeration{{"name", name}};
     set_list(enumeration, "enumerators", enumerators);
     return enumeration;
   }
 
-  cli::Json state_of(const Statement& statement) const {
+  Json state_of(const Statement& statement) const {
     if (statement.keyword == "state") {
       return {{"heading", true}, {"text", spelled(statement)}, {"initial", ""}};
     }
@@ -108,16 +108,15 @@ class FirstFileValues {
             {"initial", initial_of(type)}};
   }
 
-  cli::Json part_of(const Statement& statement) const {
+  Json part_of(const Statement& statement) const {
     const std::string& keyword = statement.keyword;
     const std::vector<std::string>& words = statement.words;
     const std::string group = keyword == "on" ? handlers_.groups.at(words[0]) : "";
     const bool has_result = words.size() > 1;
-    cli::Json part{
-        {"text", spelled(statement)},      {"heading", keyword == "section"},
-        {"recover", keyword == "recover"}, {"message", group == "messages"},
-        {"timer", group == "timers"},      {"action", keyword == "function" && !has_result},
-        {"function", has_result}};
+    Json part{{"text", spelled(statement)},      {"heading", keyword == "section"},
+              {"recover", keyword == "recover"}, {"message", group == "messages"},
+              {"timer", group == "timers"},      {"action", keyword == "function" && !has_result},
+              {"function", has_result}};
     if (keyword == "on") part["name"] = words[0];
     if (keyword == "function") part["name"] = language_.name_of(words[0], "members");
     if (has_result) {
@@ -125,7 +124,7 @@ class FirstFileValues {
       part["type"] = type_of(signature_of(statement).parameter);
       part["result"] = type_of(signature_of(statement).result);
     }
-    std::vector<cli::Json> code;
+    std::vector<Json> code;
     if (!statement.code.empty()) {
       for (const std::string& line : statement.code.at(language_name_)) {
         code.push_back({{"line", line}});
@@ -183,16 +182,16 @@ class FirstFileValues {
   const Handlers& handlers_;
   const std::string& language_name_;
   const Language& language_;
-  cli::Json values_ = cli::Json::object();
-  std::map<std::string, std::vector<cli::Json>> lists_;
+  Json values_ = Json::object();
+  std::map<std::string, std::vector<Json>> lists_;
 };
 
 // Go refuses an import that is not used, and a sentence that ends with "time." is no use.
-std::vector<cli::Json> imports_used(const Language& language, const std::string& text) {
+std::vector<Json> imports_used(const Language& language, const std::string& text) {
   std::string code;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) code += line.substr(0, line.find("//")) + '\n';
-  std::vector<cli::Json> used;
+  std::vector<Json> used;
   std::istringstream names(language.word("imports"));
   for (std::string name; names >> name;) {
     const std::string use = with_inside(language.word("use of import"), "{}", name);
@@ -205,7 +204,7 @@ std::vector<cli::Json> imports_used(const Language& language, const std::string&
 
 KitFile first_file_of(const problem::Problem& problem, const Handlers& handlers,
                       const std::string& language_name, const Language& language) {
-  cli::Json values = FirstFileValues(handlers, language_name, language).gather(problem);
+  Json values = FirstFileValues(handlers, language_name, language).gather(problem);
   set_list(values, "imports", {});
   if (language.has("imports")) {
     set_list(values, "imports", imports_used(language, language.filled(values).text));

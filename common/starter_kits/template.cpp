@@ -1,6 +1,7 @@
 #include "common/starter_kits/template.hpp"
 
 #include "common/core/assert.hpp"
+#include "common/formats/json.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -48,7 +49,7 @@ std::string without_lone_marks(std::string_view text) {
 
 class Filler {
  public:
-  explicit Filler(const cli::Json& values) : scopes_{&values} {}
+  explicit Filler(const Json& values) : scopes_{&values} {}
 
   void fill(std::string_view text, std::string& out) {
     for (;;) {
@@ -74,9 +75,9 @@ class Filler {
   }
 
  private:
-  const cli::Json& value_of(const std::string& name) const {
+  const Json& value_of(const std::string& name) const {
     const auto scope = std::find_if(scopes_.rbegin(), scopes_.rend(),
-                                    [&](const cli::Json* one) { return one->contains(name); });
+                                    [&](const Json* one) { return one->contains(name); });
     DSYS_ASSERT(scope != scopes_.rend());
     return (**scope)[name];
   }
@@ -85,20 +86,19 @@ class Filler {
     if (mark == "|") return {column_mark};
     if (mark == "~") return {prose_mark};
     if (mark == ",") return {',', fold_mark};
-    const cli::Json& value = value_of(mark);
-    return value.is_string() ? value.get<std::string>() : value.dump();
+    const Json& value = value_of(mark);
+    return value.is_string() ? value.get<std::string>() : value.dump_sorted();
   }
 
   void fill_section(const std::string& mark, std::string_view body, std::string& out) {
-    const cli::Json& value = value_of(mark.substr(1));
-    const bool is_absent =
-        value.is_array() ? value.empty() : value == false || value == cli::Json("");
+    const Json& value = value_of(mark.substr(1));
+    const bool is_absent = value.is_array() ? value.empty() : value == false || value == "";
     if (mark.front() == '^') {
       if (is_absent) fill(body, out);
     } else if (!value.is_array()) {
       if (!is_absent) fill(body, out);
     } else {
-      for (const cli::Json& element : value) {
+      for (const Json& element : value) {
         scopes_.push_back(&element);
         fill(body, out);
         scopes_.pop_back();
@@ -106,7 +106,7 @@ class Filler {
     }
   }
 
-  std::vector<const cli::Json*> scopes_;  // the innermost last
+  std::vector<const Json*> scopes_;  // the innermost last
 };
 
 // --- Columns ---
@@ -209,7 +209,7 @@ std::string folded_prose(const std::string& line) {
 
 }  // namespace
 
-std::string fill_template(std::string_view text, const cli::Json& values) {
+std::string fill_template(std::string_view text, const Json& values) {
   std::string filled;
   Filler(values).fill(without_lone_marks(text), filled);
   std::string result;
@@ -219,7 +219,7 @@ std::string fill_template(std::string_view text, const cli::Json& values) {
   return result;
 }
 
-cli::Json with_places(cli::Json list) {
+Json with_places(Json list) {
   for (std::size_t i = 0; i < list.size(); ++i) {
     list[i]["first"] = i == 0;
     list[i]["comma"] = i + 1 < list.size();

@@ -19,9 +19,9 @@
 namespace dsys::starter_kits {
 
 // A template is a file of ours: a name that has no value, or a section without an end, is asserted.
-std::string fill_template(std::string_view text, const cli::Json& values);
+std::string fill_template(std::string_view text, const Json& values);
 
 // Tells each element whether it is the `first`, and by `comma` whether one more follows.
-cli::Json with_places(cli::Json list);
+Json with_places(Json list);
 
 }  // namespace dsys::starter_kits

@@ -13,7 +13,7 @@ namespace {
 
 std::string text_of(const std::string& path) {
   constexpr std::size_t size_max = 1U << 20U;
-  auto text = read_text_file(path, size_max);
+  auto text = dsys::read_text_file(path, size_max);
   if (!text) throw dsys::UsageError(path + ": cannot be read");
   return *std::move(text);
 }

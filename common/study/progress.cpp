@@ -1,11 +1,10 @@
 #include "common/study/progress.hpp"
 
-#include "common/formats/strict_json.hpp"
+#include "common/formats/json.hpp"
 #include "common/os/atomic_file.hpp"
 #include "common/os/text_file.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
@@ -27,7 +26,6 @@ namespace dsys::study {
 namespace {
 
 namespace files = std::filesystem;
-using OrderedJson = nlohmann::ordered_json;
 
 // Version 2 has interviews. Some programs that write version 1 would drop them; they leave a later
 // version alone.
@@ -36,21 +34,21 @@ constexpr std::size_t progress_size_max = 16U << 20U;
 
 // --- JSON ---
 
-OrderedJson json_of(const Score& score) {
+Json json_of(const Score& score) {
   return {{"points", score.points}, {"of", score.of}};
 }
 
-void put_questions(OrderedJson& list, const std::map<unsigned, Recall>& questions) {
-  std::map<unsigned, OrderedJson> before;
-  for (const OrderedJson& one : list) before[one.at("question").get<unsigned>()] = one;
-  list = OrderedJson::array();
+void put_questions(Json& list, const std::map<unsigned, Recall>& questions) {
+  std::map<unsigned, Json> before;
+  for (const Json& one : list) before[one.at("question").get<unsigned>()] = one;
+  list = Json::array();
   for (const auto& [number, recall] : questions) {
     before[number].update({{"question", number}, {"streak", recall.streak}, {"day", recall.day}});
     list.push_back(before[number]);
   }
 }
 
-void put_interview(OrderedJson& parts, const PartResults& results) {
+void put_interview(Json& parts, const PartResults& results) {
   for (const auto& [name, result] : results) {
     parts[name].update(json_of(result.score));
     parts[name].update({{"level", result.level}, {"played", result.played}, {"day", result.day}});
@@ -58,10 +56,10 @@ void put_interview(OrderedJson& parts, const PartResults& results) {
 }
 
 // Into the document that was read, so that the members which we do not know stay.
-void put_progress(OrderedJson& document, const Progress& progress) {
+void put_progress(Json& document, const Progress& progress) {
   document["version"] = version;
   for (const auto& [name, one] : progress) {
-    OrderedJson& problem = document["problems"][name];
+    Json& problem = document["problems"][name];
     problem["scenarios_seen"] = one.scenarios_seen;
     problem["flaws_seen"] = one.flaws_seen;
     problem["sections_read"] = one.sections_read;
@@ -75,7 +73,7 @@ void put_progress(OrderedJson& document, const Progress& progress) {
 
 struct Stored {
   Progress progress;
-  OrderedJson document = OrderedJson::object();
+  Json document = Json::object();
 };
 
 // Well-formed JSON that no dsys has written.
@@ -84,14 +82,14 @@ struct Damaged {};
 // What a later dsys has written may have more than we know of.
 struct Newer {};
 
-// The library would take -1 for 4294967295.
-unsigned count_in(const OrderedJson& json) {
+// Json::get would take -1 for 4294967295.
+unsigned count_in(const Json& json) {
   constexpr unsigned most = 1'000'000;
-  if (!json.is_number_unsigned() || json.get<std::uint64_t>() > most) throw Damaged{};
+  if (!json.is_unsigned() || json.get<std::uint64_t>() > most) throw Damaged{};
   return json.get<unsigned>();
 }
 
-std::optional<Score> score_in(const OrderedJson& problem, const std::string& name) {
+std::optional<Score> score_in(const Json& problem, const std::string& name) {
   if (!problem.contains(name)) return std::nullopt;
   const Score score{.points = count_in(problem[name].at("points")),
                     .of = count_in(problem[name].at("of"))};
@@ -99,19 +97,19 @@ std::optional<Score> score_in(const OrderedJson& problem, const std::string& nam
   return score;
 }
 
-std::set<std::string> names_in(const OrderedJson& problem, const char* member) {
-  return problem.value(member, std::set<std::string>{});
+std::set<std::string> names_in(const Json& problem, const char* member) {
+  return problem.value(member, Json::array()).get<std::set<std::string>>();
 }
 
 // Version 1 knew one head by another name.
-std::set<std::string> sections_in(const OrderedJson& problem) {
+std::set<std::string> sections_in(const Json& problem) {
   std::set<std::string> heads = names_in(problem, "sections_read");
   if (heads.erase("The original answer, and why it breaks") > 0) heads.insert("Wrong answers");
   return heads;
 }
 
-PartResults interview_in(const OrderedJson& problem) {
-  const OrderedJson parts = problem.value("interview", OrderedJson::object());
+PartResults interview_in(const Json& problem) {
+  const Json parts = problem.value("interview", Json::object());
   if (!parts.is_object()) throw Damaged{};
   PartResults results;
   for (const auto& [name, part] : parts.items()) {
@@ -123,21 +121,22 @@ PartResults interview_in(const OrderedJson& problem) {
   return results;
 }
 
-std::map<unsigned, Recall> questions_in(const OrderedJson& problem) {
+std::map<unsigned, Recall> questions_in(const Json& problem) {
   std::map<unsigned, Recall> questions;
-  for (const OrderedJson& one : problem.value("questions", OrderedJson::array())) {
+  for (const Json& one : problem.value("questions", Json::array())) {
     questions[count_in(one.at("question"))] = {.streak = count_in(one.at("streak")),
                                                .day = count_in(one.at("day"))};
   }
   return questions;
 }
 
-// Throws Damaged or the library's exceptions if the text is anything else.
+// Throws Damaged or JsonError if the text is anything else.
 Stored progress_in(const std::string& text) {
   JsonFault fault;
-  if (!parse_strictly(text, fault)) throw Damaged{};
-  const OrderedJson json = OrderedJson::parse(text);
-  if (count_in(json.value("version", OrderedJson(version))) > version) throw Newer{};
+  const std::optional<Json> parsed = parse_strictly(text, fault);
+  if (!parsed) throw Damaged{};
+  const Json& json = *parsed;
+  if (count_in(json.value("version", version)) > version) throw Newer{};
   if (!json.at("problems").is_object()) throw Damaged{};
   Progress progress;
   for (const auto& [name, problem] : json.at("problems").items()) {
@@ -214,7 +213,7 @@ std::optional<Stored> read_locked(const std::string& path, const Complain& compl
   } catch (const Newer&) {
     complain(fmt::format("{} is of a newer dsys: your progress is not kept by this one", path));
     return std::nullopt;
-  } catch (const OrderedJson::exception&) {
+  } catch (const JsonError&) {
     set_aside(path, complain);
   } catch (const Damaged&) {
     set_aside(path, complain);

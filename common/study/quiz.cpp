@@ -2,8 +2,8 @@
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/terminal/markdown_sections.hpp"
-#include "common/formats/strict_json.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -18,8 +18,6 @@
 
 namespace dsys::study {
 namespace {
-
-using Json = nlohmann::json;
 
 constexpr std::size_t choices_min = 3;
 constexpr std::string_view letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
@@ -42,18 +40,19 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(first, text.find_last_not_of(blanks) - first + 1);
 }
 
+// Members are sorted by name, so their order in the file does not matter.
 Json parsed(const Place& place, std::string_view text) {
   JsonFault fault;
-  std::optional<Json> json = parse_strictly(text, fault);
-  if (json) return *std::move(json);
+  const std::optional<Json> json = parse_strictly(text, fault);
+  if (json) return json->sorted();
   refuse(place, complaint_with_place(text, fault));
 }
 
 // --- A question ---
 
 const Json& member_of(const Json& json, const char* name, const Place& place) {
-  const auto found = json.find(name);
-  if (found == json.end()) refuse(place, fmt::format("\"{}\" is missing", name));
+  const Json* const found = json.member(name);
+  if (found == nullptr) refuse(place, fmt::format("\"{}\" is missing", name));
   return *found;
 }
 
@@ -64,7 +63,7 @@ bool is_one_line(std::string_view text) {
 }
 
 std::string line_of(const Json& json, std::string_view name, const Place& place) {
-  if (json.is_string() && is_one_line(json.get_ref<const std::string&>())) {
+  if (json.is_string() && is_one_line(json.as_string())) {
     return json.get<std::string>();
   }
   refuse(place, fmt::format("\"{}\" must be a text of one line, without blanks around it", name));
@@ -126,8 +125,8 @@ Answer right_choice(const Json& json, const std::vector<Choice>& choices, const 
 }
 
 double tolerance_of(const Json& json, const Place& place) {
-  const auto found = json.find("tolerance");
-  if (found == json.end()) return 0;
+  const Json* const found = json.member("tolerance");
+  if (found == nullptr) return 0;
   if (found->is_number() && found->get<double>() > 0) return found->get<double>();
   refuse(place, "\"tolerance\" must be a number above 0");
 }

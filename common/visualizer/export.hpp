@@ -1,8 +1,9 @@
 // The forms in which a film leaves the program. In each, whatever a program has said stays text.
 #pragma once
 
-#include "common/visualizer/recording.hpp"
+#include "common/formats/json.hpp"
 #include "common/visualizer/layout.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <string>
 #include <string_view>
@@ -10,10 +11,10 @@
 namespace dsys::page {
 
 // What page.js shows. `game` is a JSON object for play.js, or null.
-std::string album_json(const Album& album, std::string_view game = "null");
+Json album_json(const Album& album, const Json& game = Json());
 
 // One file that needs nothing else.
-std::string html_of(const Album& album, std::string_view game = "null");
+std::string html_of(const Album& album, const Json& game = Json());
 
 // The part of a film that is drawn.
 struct Still {

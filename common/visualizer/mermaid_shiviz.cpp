@@ -1,10 +1,10 @@
 // A still as text for other tools to draw: Mermaid and ShiViz.
-#include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
+#include "common/formats/statements.hpp"
 #include "common/visualizer/export.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
@@ -78,13 +78,6 @@ std::string mermaid_row(const Film& film, const Layout& layout, std::size_t plac
 
 using VectorClock = std::map<std::string, std::uint64_t>;
 
-std::string clock_json(const VectorClock& clock) {
-  std::vector<std::string> parts;
-  parts.reserve(clock.size());
-  for (const auto& [host, count] : clock) parts.push_back(fmt::format(R"("{}":{})", host, count));
-  return fmt::format("{{{}}}", fmt::join(parts, ","));
-}
-
 }  // namespace
 
 std::string mermaid_of(const Still& still) {
@@ -135,7 +128,7 @@ std::string shiviz_of(const Still& still) {
     std::string text = kind == EventKind::lose ? to_string(frame.entry.node) + " " : "";
     text += frame.sentence;
     for (const Remark& one : film.remarks) text += one.frame == place ? ". " + one.text : "";
-    out += fmt::format("\n{} {}\n[{}] {}", host, clock_json(clock), when_text(film, frame),
+    out += fmt::format("\n{} {}\n[{}] {}", host, Json(clock).dump(), when_text(film, frame),
                        printable_line(text, sentence_size_max));
   }
   return out;

@@ -3,7 +3,6 @@
 #include "common/core/text.hpp"
 #include "common/formats/json.hpp"
 #include "common/grading/report_formats.hpp"
-#include "common/narration/run_report.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,6 +11,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace dsys::grading {
@@ -21,8 +21,8 @@ constexpr std::size_t name_columns_max = 24;
 constexpr std::size_t mistakes_told_max = 5;
 
 // Null if there is none.
-cli::Json grade_in(const Mark& mark) {
-  return mark.kind == Mark::Kind::graded ? cli::Json::parse(mark.json) : cli::Json();
+Json grade_in(const Mark& mark) {
+  return mark.kind == Mark::Kind::graded ? Json::parse(mark.json) : Json();
 }
 
 // --- What was lost ---
@@ -37,37 +37,37 @@ std::string telling_line(const std::string& text) {
 }
 
 // The same for the same mistake of two students: without the numbers and texts of one run.
-std::string cause_of(const cli::Json& loss) {
+std::string cause_of(const Json& loss) {
   if (!loss["verdict"].is_null()) {
-    return fmt::format("{} {}{}", loss["verdict"]["id"].get<std::string>(),
-                       loss["verdict"]["name"].get<std::string>(),
+    return fmt::format("{} {}{}", loss["verdict"]["id"].as_string(),
+                       loss["verdict"]["name"].as_string(),
                        loss["kind"] == "not_seen" ? " (never seen)" : "");
   }
   if (loss["failure"].is_null()) return "a run never comes to rest";
-  const std::string what = loss["failure"]["what"];
+  const std::string& what = loss["failure"]["what"].as_string();
   const std::string kind = what.substr(0, what.find_first_of(":;(\n"));
   const std::string cause = "the program " + kind.substr(0, kind.find_last_not_of(' ') + 1);
-  const std::string said = telling_line(loss["failure"]["last_words"]);
+  const std::string said = telling_line(loss["failure"]["last_words"].as_string());
   const std::string error = said.substr(0, said.find_first_of(": "));
   return error.size() > 5 && error.ends_with("Error") ? fmt::format("{}: {}", cause, error) : cause;
 }
 
 // Empty if nothing is lost.
-std::string first_loss_in(const cli::Json& grade) {
-  for (const cli::Json& group : grade["groups"]) {
-    for (const cli::Json& loss : group["losses"]) {
+std::string first_loss_in(const Json& grade) {
+  for (const Json& group : grade["groups"]) {
+    for (const Json& loss : group["losses"]) {
       if (loss["kind"] == "not_run") continue;
-      const cli::Json& failure = loss["failure"];
-      std::string text = fmt::format("{}: {}", group["id"].get<std::string>(), cause_of(loss));
+      const Json& failure = loss["failure"];
+      std::string text = fmt::format("{}: {}", group["id"].as_string(), cause_of(loss));
       if (failure.is_null()) return text;
-      const std::string what = failure["what"];
+      const std::string& what = failure["what"].as_string();
       if (what.starts_with("does not build")) {
         return "does not build: " + telling_line(what.substr(what.find('\n') + 1));
       }
-      const std::string said = telling_line(failure["last_words"]);
+      const std::string said = telling_line(failure["last_words"].as_string());
       const bool has_said_why = what.starts_with("ended by itself") || what == "does not start";
       if (!has_said_why || said.empty()) return text;
-      return fmt::format("{}: {}", group["id"].get<std::string>(), said);
+      return fmt::format("{}: {}", group["id"].as_string(), said);
     }
   }
   return {};
@@ -89,19 +89,18 @@ void add_once(std::vector<std::string>& list, const std::string& one) {
   if (std::count(list.begin(), list.end(), one) == 0) list.push_back(one);
 }
 
-void add_mistakes(const std::string& student, const cli::Json& group,
-                  std::vector<SharedMistake>& all) {
-  for (const cli::Json& loss : group["losses"]) {
+void add_mistakes(const std::string& student, const Json& group, std::vector<SharedMistake>& all) {
+  for (const Json& loss : group["losses"]) {
     if (loss["kind"] == "not_run") continue;
     const std::string cause = cause_of(loss);
     auto known = std::find_if(all.begin(), all.end(),
                               [&](const SharedMistake& one) { return one.cause == cause; });
     if (known == all.end()) known = all.insert(known, {.cause = cause});
     if (!loss["verdict"].is_null()) {
-      known->property = loss["verdict"]["id"];
-      known->guarantee = loss["verdict"]["sentence"];
+      known->property = loss["verdict"]["id"].as_string();
+      known->guarantee = loss["verdict"]["sentence"].as_string();
     }
-    add_once(known->groups, group["id"]);
+    add_once(known->groups, group["id"].as_string());
     add_once(known->students, student);
   }
 }
@@ -110,9 +109,9 @@ void add_mistakes(const std::string& student, const cli::Json& group,
 std::vector<SharedMistake> mistakes_of(const GradedClass& all) {
   std::vector<SharedMistake> mistakes;
   for (std::size_t i = 0; i < all.marks.size(); ++i) {
-    const cli::Json grade = grade_in(all.marks[i]);
+    const Json grade = grade_in(all.marks[i]);
     if (grade.is_null()) continue;
-    for (const cli::Json& group : grade["groups"]) {
+    for (const Json& group : grade["groups"]) {
       add_mistakes(all.roster.students[i].name, group, mistakes);
     }
   }
@@ -174,10 +173,10 @@ void print_passes(const GradedClass& all, screen::Terminal& terminal) {
   std::vector<unsigned> points;
   unsigned of = 0;
   for (const Mark& mark : all.marks) {
-    const cli::Json grade = grade_in(mark);
+    const Json grade = grade_in(mark);
     if (grade.is_null()) continue;
-    points.push_back(grade["score"]);
-    of = grade["of"];
+    points.push_back(grade["score"].get<unsigned>());
+    of = grade["of"].get<unsigned>();
   }
   std::sort(points.begin(), points.end());
   std::string text = fmt::format("Passed: {} of {}, at {}% or more.",
@@ -209,8 +208,21 @@ std::string_view status_word(const Mark& mark) {
   return mark.kind == Mark::Kind::not_gradable ? "not_gradable" : "not_judged";
 }
 
-std::string text_or_null(const std::string& text) {
-  return text.empty() ? "null" : json_quoted(text);
+Json student_json(const Student& student, const Mark& mark) {
+  const bool is_graded = mark.kind == Mark::Kind::graded;
+  return {{"name", student.name},
+          {"folder", printable(student.folder.string())},
+          {"status", status_word(mark)},
+          {"why", Json::string_or_null(printable(mark.why))},
+          {"first_loss", is_graded ? Json::string_or_null(first_loss_of(mark)) : Json()},
+          {"grade", is_graded ? Json::raw(mark.json) : Json()}};
+}
+
+Json mistake_json(const SharedMistake& mistake) {
+  return {{"cause", mistake.cause},
+          {"property", Json::string_or_null(mistake.property)},
+          {"groups", mistake.groups},
+          {"students", mistake.students}};
 }
 
 }  // namespace
@@ -237,7 +249,7 @@ void print_class_head(const GradedClass& all, screen::Terminal& terminal) {
 
 void print_student(const GradedClass& all, std::size_t student, screen::Terminal& terminal) {
   const Mark& mark = all.marks[student];
-  const cli::Json grade = grade_in(mark);
+  const Json grade = grade_in(mark);
   const auto number = [&](const char* name) { return grade.is_null() ? "-" : grade[name].dump(); };
   std::string name = student_column(all, all.roster.students[student].name);
   if (const std::size_t end = name.find('\n'); end != std::string::npos) {
@@ -279,44 +291,32 @@ void print_class_summary(const GradedClass& all, screen::Terminal& terminal) {
   print_passes(all, terminal);
 }
 
-std::string class_json(const GradedClass& all) {
-  std::vector<std::string> students;
+Json class_json(const GradedClass& all) {
+  Json students = Json::array();
   for (std::size_t i = 0; i < all.marks.size(); ++i) {
-    const Student& student = all.roster.students[i];
-    const Mark& mark = all.marks[i];
-    const bool is_graded = mark.kind == Mark::Kind::graded;
-    students.push_back(fmt::format(
-        R"({{"name":{},"folder":{},"status":"{}","why":{},"first_loss":{},"grade":{}}})",
-        json_quoted(student.name), json_quoted(printable(student.folder.string())),
-        status_word(mark), text_or_null(printable(mark.why)),
-        text_or_null(is_graded ? first_loss_of(mark) : ""), is_graded ? mark.json : "null"));
+    students.push_back(student_json(all.roster.students[i], all.marks[i]));
   }
-  std::vector<std::string> mistakes;
-  for (const SharedMistake& one : mistakes_of(all)) {
-    mistakes.push_back(fmt::format(R"({{"cause":{},"property":{},"groups":{},"students":{}}})",
-                                   json_quoted(one.cause), text_or_null(one.property),
-                                   story::texts_json(one.groups), story::texts_json(one.students)));
-  }
-  return fmt::format(R"({{"problem":{},"sandbox":"{}","students":{},"left_out":{},"mistakes":{}}})",
-                     json_quoted(all.problem->name), sandbox_name(all.sandbox_kind),
-                     story::json_array(students), story::texts_json(all.roster.left_out),
-                     story::json_array(mistakes));
+  return {{"problem", all.problem->name},
+          {"sandbox", sandbox_name(all.sandbox_kind)},
+          {"students", std::move(students)},
+          {"left_out", all.roster.left_out},
+          {"mistakes", Json::array_of(mistakes_of(all), mistake_json)}};
 }
 
 // By RFC 4180, behind the mark by which spreadsheets know UTF-8. Who has no grade has empty cells.
 std::string class_csv(const GradedClass& all) {
   std::vector<std::string> groups;
-  std::vector<cli::Json> grades;
+  std::vector<Json> grades;
   for (const Mark& mark : all.marks) {
     grades.push_back(grade_in(mark));
     if (grades.back().is_null()) continue;
-    for (const cli::Json& group : grades.back()["groups"]) add_once(groups, group["id"]);
+    for (const Json& group : grades.back()["groups"]) add_once(groups, group["id"].as_string());
   }
   std::string text = "\uFEFFstudent,status,points,of,passed,stage,";
   for (const std::string& id : groups) text += csv_text(id) + ',';
   text += "first_loss\r";
   for (std::size_t i = 0; i < grades.size(); ++i) {
-    const cli::Json& grade = grades[i];
+    const Json& grade = grades[i];
     text +=
         fmt::format("\n{},{},", csv_text(all.roster.students[i].name), status_word(all.marks[i]));
     for (const char* const name : {"score", "of", "passed"}) {

@@ -1,6 +1,7 @@
 // The results of grading a class, as text and for spreadsheets and other tools.
 #pragma once
 
+#include "common/formats/json.hpp"
 #include "common/grading/class_folder.hpp"
 #include "common/grading/scoring.hpp"
 #include "common/os/sandbox.hpp"
@@ -48,7 +49,7 @@ void print_class_head(const GradedClass& all, screen::Terminal& terminal);
 void print_student(const GradedClass& all, std::size_t student, screen::Terminal& terminal);
 void print_class_summary(const GradedClass& all, screen::Terminal& terminal);
 
-std::string class_json(const GradedClass& all);
+Json class_json(const GradedClass& all);
 std::string class_csv(const GradedClass& all);
 std::string class_junit(const GradedClass& all);
 

@@ -3,6 +3,7 @@
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/grading/classroom/class_report.hpp"
 #include "common/grading/failure_report.hpp"
 #include "common/grading/report_formats.hpp"
@@ -108,7 +109,7 @@ Mark grade_here(const ClassWork& work, const Student& student) {
   Graded all = graded_program(work.problem, options, program);
   const files::path below = student.kit.lexically_relative(student.folder);
   all.students_kit = below == "." ? "." : ("." / below).string();
-  Mark mark{.kind = Mark::Kind::graded, .json = grade_json(all)};
+  Mark mark{.kind = Mark::Kind::graded, .json = grade_json(all).dump()};
   if (!work.of_class.reports.empty()) {
     mark.report =
         screen::printed([&](screen::Terminal& into) { print_graded(all, options, program, into); });
@@ -116,13 +117,13 @@ Mark grade_here(const ClassWork& work, const Student& student) {
   if (work.outputs.junit.empty() && work.outputs.gradescope.empty()) return mark;
   const std::vector<std::string> stories = group_stories(all);
   mark.junit = junit_suite(all, stories, student.name);
-  mark.gradescope = gradescope_json(all, stories);
+  mark.gradescope = gradescope_json(all, stories).dump();
   return mark;
 }
 
 Mark grade_student(const ClassWork& work, const Student& student, const Sandbox& sandbox) {
   try {
-    cli::enter_sandbox(sandbox, [&] { copy_kit(student.kit, sandbox.folder / "kit"); });
+    enter_sandbox(sandbox, [&] { copy_kit(student.kit, sandbox.folder / "kit"); });
     files::current_path(sandbox.folder / "kit");
     return grade_here(work, student);
   } catch (const UsageError& error) {
@@ -225,7 +226,7 @@ class ClassRun {
                           .hidden = hidden_,
                           .worker_index = seat,
                           .worker_count = static_cast<unsigned>(seats_.size())};
-    sitting->child.emplace(complain, [&](const WorkerProcess::Send& send) {
+    sitting->child.emplace(screen::complain, [&](const WorkerProcess::Send& send) {
       const Mark mark = grade_student(work_, all_.roster.students[sitting->student], sandbox);
       send(without_folder(packed(mark), sandbox.folder / "kit"));
     });
@@ -327,11 +328,12 @@ void write_files_of(const ClassWork& work, const Student& student, const Mark& m
     if (files::is_regular_file(files::symlink_status(file, ignored))) files::remove(file, ignored);
     return;
   }
-  screen::write_report(
-      "--gradescope", file,
-      is_graded ? mark.gradescope
-                : fmt::format(R"({{"score":0,"output":{},"output_format":"text","tests":[]}})",
-                              json_quoted(without_grade(mark))));
+  if (is_graded) return screen::write_report("--gradescope", file, mark.gradescope);
+  const Json ungraded = {{"score", 0},
+                         {"output", without_grade(mark)},
+                         {"output_format", "text"},
+                         {"tests", Json::array()}};
+  screen::write_report("--gradescope", file, ungraded.dump());
 }
 
 // A grading that is interrupted before its first grade leaves the files of an earlier one.
@@ -385,7 +387,7 @@ int grade_class(const problem::Problem& problem, const GradeOptions& options,
     throw;
   }
   write_files(work, all);  // before the rest is said: whoever reads it may have gone
-  if (outputs.json) terminal.line(class_json(all));
+  if (outputs.json) terminal.line(class_json(all).dump());
   if (!outputs.json) print_class_summary(all, terminal);
   return status_of_class(all.marks);
 }

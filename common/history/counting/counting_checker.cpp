@@ -96,10 +96,10 @@ void TallyJudge::decide(std::vector<std::string>& notes) {
 }
 
 std::string TallyJudge::json_text(const HistoryCounts& counts) const {
-  cli::OrderedJson document = {{"model", setting_.model.name}, {"violated", !faults_.empty()}};
+  Json document = {{"model", setting_.model.name}, {"violated", !faults_.empty()}};
   add_counts(document, "operations", counts);
   return with_list(document, "findings", faults_.size(), [&](std::size_t i) {
-    return cli::OrderedJson{{"anomaly", faults_[i].name}, {"reasons", {faults_[i].reason}}};
+    return Json{{"anomaly", faults_[i].name}, {"reasons", Json::array({faults_[i].reason})}};
   });
 }
 

@@ -70,7 +70,7 @@ class TransactionJudge final : public HistoryJudge {
  private:
   std::vector<std::string> reasons_of(const history::Finding& finding) const;
   void print_finding(const history::Finding& finding, Terminal& terminal) const;
-  cli::OrderedJson json_of(const history::Finding& finding) const;
+  Json json_of(const history::Finding& finding) const;
   std::string json_text(const HistoryCounts& counts) const;
   HistoryMarks marks_of(std::string headline) const;
 
@@ -139,13 +139,13 @@ void TransactionJudge::print_finding(const history::Finding& finding, Terminal& 
   }
 }
 
-cli::OrderedJson TransactionJudge::json_of(const history::Finding& finding) const {
+Json TransactionJudge::json_of(const history::Finding& finding) const {
   const auto level = history::rules_out(finding);
-  cli::OrderedJson json = {{"anomaly", history::name(finding)}, {"reasons", reasons_of(finding)}};
-  json["rules_out"] = level ? cli::OrderedJson(history::name(*level)) : cli::OrderedJson();
-  json["transactions"] = cli::OrderedJson::array();
+  Json json = {{"anomaly", history::name(finding)}, {"reasons", reasons_of(finding)}};
+  json["rules_out"] = level ? Json(history::name(*level)) : Json();
+  json["transactions"] = Json::array();
   for (const TransactionId id : mentioned(finding)) {
-    cli::OrderedJson one = {{"name", fmt::format("T{}", id + 1)}};
+    Json one = {{"name", fmt::format("T{}", id + 1)}};
     add_origin(one, setting_.origins, reader_.process(id), reader_.records(id));
     json["transactions"].push_back(std::move(one));
   }
@@ -154,13 +154,11 @@ cli::OrderedJson TransactionJudge::json_of(const history::Finding& finding) cons
 
 std::string TransactionJudge::json_text(const HistoryCounts& counts) const {
   const auto weakest = found_.weakest_violated();
-  cli::OrderedJson document = {
-      {"model", setting_.model.name},
-      {"level", word_of(asked_.level)},
-      {"violated", found_.is_ruled_out(asked_.level)},
-      {"decided", found_.is_decided},
-      {"weakest_violated",
-       weakest ? cli::OrderedJson(history::name(*weakest)) : cli::OrderedJson()}};
+  Json document = {{"model", setting_.model.name},
+                   {"level", word_of(asked_.level)},
+                   {"violated", found_.is_ruled_out(asked_.level)},
+                   {"decided", found_.is_decided},
+                   {"weakest_violated", weakest ? Json(history::name(*weakest)) : Json()}};
   add_counts(document, "transactions", counts);
   document["dependencies"] = found_.dependencies;
   return with_list(document, "findings", found_.findings.size(),

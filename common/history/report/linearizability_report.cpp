@@ -22,9 +22,8 @@ using history::Action;
 using history::Value;
 
 // What JSON has no value for, such as a keyword of EDN, is a string.
-cli::OrderedJson json_value(const std::string& text) {
-  cli::OrderedJson value = cli::OrderedJson::parse(text, nullptr, false);
-  return value.is_discarded() ? cli::OrderedJson(text) : value;
+Json json_value(const std::string& text) {
+  return Json::try_parse(text).value_or(text);
 }
 
 // At the moment `end`, which the reader of the report stands at.
@@ -56,7 +55,7 @@ class Teller {
   void print_violation(const KeyVerdict& verdict, Terminal& terminal) const;
   void print_good(const HistoryCounts& counts, std::span<const KeyVerdict> verdicts,
                   Terminal& terminal) const;
-  cli::OrderedJson json_of(const KeyVerdict& verdict) const;
+  Json json_of(const KeyVerdict& verdict) const;
 
   // " (model kv): key x"
   std::string about(const KeyVerdict& verdict) const;
@@ -95,7 +94,7 @@ class Teller {
   std::string permit_reason(const KeyVerdict& verdict, const Recorded& unplaced) const;
   std::string queue_reason(const KeyVerdict& verdict, const Recorded& unplaced) const;
 
-  cli::OrderedJson json_of(const Recorded& one) const;
+  Json json_of(const Recorded& one) const;
 
   const ObjectHistory& history_;
   const Origins& origins_;
@@ -379,27 +378,25 @@ void Teller::print_good(const HistoryCounts& counts, std::span<const KeyVerdict>
 
 // --- JSON ---
 
-cli::OrderedJson Teller::json_of(const Recorded& one) const {
-  cli::OrderedJson json = {{"operation", call_text(one)},
-                           {"outcome", one.operation.answer ? "ok" : "unknown"}};
+Json Teller::json_of(const Recorded& one) const {
+  Json json = {{"operation", call_text(one)}, {"outcome", one.operation.answer ? "ok" : "unknown"}};
   add_origin(json, origins_, one.process, records_of(one.operation));
   return json;
 }
 
-cli::OrderedJson Teller::json_of(const KeyVerdict& verdict) const {
+Json Teller::json_of(const KeyVerdict& verdict) const {
   const history::ObjectVerdict& found = verdict.found;
   const bool is_undecided = found.outcome == history::Outcome::undecided;
-  cli::OrderedJson json = {{"key", json_value(history_.names.text(verdict.key))},
-                           {"operations", verdict.operations.size()},
-                           {"configurations", found.configurations}};
-  json["linearizable"] = is_undecided
-                             ? cli::OrderedJson()
-                             : cli::OrderedJson(found.outcome == history::Outcome::linearizable);
+  Json json = {{"key", json_value(history_.names.text(verdict.key))},
+               {"operations", verdict.operations.size()},
+               {"configurations", found.configurations}};
+  json["linearizable"] =
+      is_undecided ? Json() : Json(found.outcome == history::Outcome::linearizable);
   if (!found.unplaced) return json;
   const Recorded& unplaced = at(verdict, *found.unplaced);
   json["unplaced"] = json_of(unplaced);
   json["reason"] = reason_text(verdict);
-  json["prefix"]["state"] = cli::OrderedJson::array();
+  json["prefix"]["state"] = Json::array();
   for (const Value one : found.state) {
     json["prefix"]["state"].push_back(json_value(whole_text(one)));
   }
@@ -407,7 +404,7 @@ cli::OrderedJson Teller::json_of(const KeyVerdict& verdict) const {
   json["prefix"]["order_records"] = order;
   for (std::uint64_t& one : order) one = origins_.line_of(one);
   json["prefix"]["order"] = order;
-  json["concurrent"] = cli::OrderedJson::array();
+  json["concurrent"] = Json::array();
   for (const Recorded* const one : beside(verdict, unplaced)) {
     json["concurrent"].push_back(json_of(*one));
   }
@@ -470,9 +467,8 @@ void print_object_verdicts(const ObjectHistory& history, std::span<const KeyVerd
 void print_object_verdicts_json(const ObjectHistory& history, std::span<const KeyVerdict> verdicts,
                                 const HistoryCounts& counts, Terminal& terminal) {
   const Teller teller(history);
-  cli::OrderedJson document = {
-      {"model", history.model},
-      {"linearizable", std::none_of(verdicts.begin(), verdicts.end(), is_bad)}};
+  Json document = {{"model", history.model},
+                   {"linearizable", std::none_of(verdicts.begin(), verdicts.end(), is_bad)}};
   add_counts(document, "operations", counts);
   terminal.line(with_list(document, "keys", verdicts.size(),
                           [&](std::size_t i) { return teller.json_of(verdicts[i]); }));

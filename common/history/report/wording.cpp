@@ -42,7 +42,7 @@ void print_notes(const HistoryCounts& counts, Terminal& terminal) {
   terminal.line(counted(counts.notes.size() - shown, "more note") + "; --json has them all.");
 }
 
-void add_counts(cli::OrderedJson& document, const char* things, const HistoryCounts& counts) {
+void add_counts(Json& document, const char* things, const HistoryCounts& counts) {
   document[things] = counts.operations;
   document["ok"] = counts.ok;
   document["failed"] = counts.failed;
@@ -51,26 +51,22 @@ void add_counts(cli::OrderedJson& document, const char* things, const HistoryCou
   document["notes"] = counts.notes;
 }
 
-void add_origin(cli::OrderedJson& operation, const Origins& origins, std::uint64_t process,
+void add_origin(Json& operation, const Origins& origins, std::uint64_t process,
                 const RecordRange& records) {
-  using Member = cli::OrderedJson;
-  operation["process"] = process < history::no_process    ? Member(process)
-                         : process == history::no_process ? Member()
-                                                          : Member(origins.process_text(process));
+  operation["process"] = process < history::no_process    ? Json(process)
+                         : process == history::no_process ? Json()
+                                                          : Json(origins.process_text(process));
   operation["invoked_line"] = origins.line_of(records.first);
-  operation["completed_line"] =
-      records.last == 0 ? Member() : Member(origins.line_of(records.last));
+  operation["completed_line"] = records.last == 0 ? Json() : Json(origins.line_of(records.last));
   operation["invoked_record"] = records.first;
-  operation["completed_record"] = records.last == 0 ? Member() : Member(records.last);
+  operation["completed_record"] = records.last == 0 ? Json() : Json(records.last);
 }
 
-std::string with_list(const cli::OrderedJson& document, std::string_view name, std::size_t size,
-                      const std::function<cli::OrderedJson(std::size_t)>& element) {
-  std::string text = document.dump();
-  text.pop_back();
-  text += fmt::format(R"(,"{}":[)", name);
-  for (std::size_t i = 0; i < size; ++i) text += (i == 0 ? "" : ",") + element(i).dump();
-  text += "]}";
+std::string with_list(const Json& document, std::string_view name, std::size_t size,
+                      const std::function<Json(std::size_t)>& element) {
+  std::string text = document.dump_head(name);
+  for (std::size_t i = 0; i < size; ++i) text.append(i == 0 ? "" : ",").append(element(i).dump());
+  text += Json::object().dump_tail();
   return text;
 }
 

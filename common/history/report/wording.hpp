@@ -1,9 +1,8 @@
 // What verdicts of all models say alike.
 #pragma once
 
+#include "common/formats/json.hpp"
 #include "common/history/checker.hpp"
-
-#include <nlohmann/json_fwd.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -40,16 +39,15 @@ std::string outcomes_text(const HistoryCounts& counts);
 void print_notes(const HistoryCounts& counts, Terminal& terminal);
 
 // Adds the counts and the notes; `things`: what that of all is called.
-void add_counts(nlohmann::ordered_json& document, const char* things, const HistoryCounts& counts);
+void add_counts(Json& document, const char* things, const HistoryCounts& counts);
 
 // Adds who did an operation, and where it stands in the file.
-void add_origin(nlohmann::ordered_json& operation, const Origins& origins, std::uint64_t process,
+void add_origin(Json& operation, const Origins& origins, std::uint64_t process,
                 const RecordRange& records);
 
 // The text of the document with one more member, a list. As values its elements would take many
 // times the memory of their text, so only one is made at a time.
-std::string with_list(const nlohmann::ordered_json& document, std::string_view name,
-                      std::size_t size,
-                      const std::function<nlohmann::ordered_json(std::size_t)>& element);
+std::string with_list(const Json& document, std::string_view name, std::size_t size,
+                      const std::function<Json(std::size_t)>& element);
 
 }  // namespace dsys::verdict
