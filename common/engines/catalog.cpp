@@ -1,9 +1,9 @@
 #include "common/engines/catalog.hpp"
 
-#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/text.hpp"
+#include "common/os/shell_quoting.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -43,7 +43,7 @@ std::optional<unsigned> members_named(const Engine& engine, const std::string& w
                                fmt::join(choices, " or ")));
 }
 
-std::vector<net::Address> endpoints_named(const Engine& engine, const cli::EngineOptions& options) {
+std::vector<net::Address> endpoints_named(const Engine& engine, const EngineOptions& options) {
   if (options.endpoints.empty()) return {};
   if (!engine.takes_endpoints) {
     throw UsageError(fmt::format(
@@ -65,7 +65,7 @@ std::string endpoints_text(const Setting& setting) {
 
 }  // namespace
 
-Offer::Offer(const Engine& offered, const cli::EngineOptions& options, std::string_view scenario)
+Offer::Offer(const Engine& offered, const EngineOptions& options, std::string_view scenario)
     : engine(offered), system(system_named(engine.problem.engine)), problem(engine.problem) {
   const std::optional<unsigned> members = members_named(engine, options.engine);
   setting.endpoints = endpoints_named(engine, options);
@@ -115,7 +115,7 @@ void Offer::check_played(std::string_view scenario_or_variant) const {
 }
 
 std::string Offer::words() const {
-  if (!setting.is_own()) return "--endpoints " + cli::shell_word(endpoints_text(setting));
+  if (!setting.is_own()) return "--endpoints " + shell_quote(endpoints_text(setting));
   if (setting.members == engine.members[0]) return fmt::format("--engine {}", system.name);
   return fmt::format("--engine {}:{}", system.name, setting.members);
 }

@@ -1,10 +1,10 @@
 #include "common/history/check_history.hpp"
 
-#include "apps/dsys/verbs.hpp"
 #include "common/core/error.hpp"
-#include "common/os/memory_limit.hpp"
+#include "common/core/exit_status.hpp"
 #include "common/history/input/pairing.hpp"
 #include "common/history/report/ticker.hpp"
+#include "common/os/memory_limit.hpp"
 
 #include <fmt/format.h>
 
@@ -75,7 +75,7 @@ int judge_and_report(const HistoryOptions& options, Terminal& terminal) {
 
 [[noreturn]] void refuse_length(const HistoryOptions& options) {
   throw UsageError(fmt::format("the history is too long: {}, or a shorter history",
-                               lack_of_memory(options.memory)));
+                               out_of_memory_message(options.memory)));
 }
 
 }  // namespace
@@ -94,7 +94,7 @@ int sort_history(const HistoryOptions& options, Terminal& terminal) {
     history::RecordReader reader(file_of(options), origins);
     const MemoryLimit limit(options.memory);
     for (const std::string& record : history::sorted_by_time(reader)) terminal.line(record);
-    return cli::exit_fine;
+    return exit_fine;
   } catch (const std::bad_alloc&) {
     refuse_length(options);
   }

@@ -1,19 +1,21 @@
 #include "common/starter_kits/declarations.hpp"
 
-#include "common/formats/json.hpp"
-#include "common/starter_kits/template.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/time.hpp"
+#include "common/formats/json.hpp"
+#include "common/starter_kits/template.hpp"
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <initializer_list>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 using bridge::FieldType;
@@ -41,7 +43,7 @@ std::string told(const Type& type, const Json& standard) {
 }
 
 Json field_json(const Language& language, const FieldType& field) {
-  const Json standard = Json::parse(field.standard);
+  const Json standard = Json::parse(field.standard).sorted();
   const TypeKind kind = field.holds->kind;
   const std::string name = language.name_of(field.name, "fields");
   const bool blank = is_blank(*field.holds, standard);
@@ -167,4 +169,4 @@ KitFile declare_types(const problem::Problem& problem, std::string_view language
   return language.filled(values);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

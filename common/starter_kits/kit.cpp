@@ -1,20 +1,26 @@
 #include "common/starter_kits/kit.hpp"
 
-#include "common/node_protocol/program.hpp"
-#include "common/formats/json.hpp"
-#include "common/os/shell_quoting.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
+#include "common/node_protocol/program.hpp"
+#include "common/os/shell_quoting.hpp"
 #include "common/os/text_file.hpp"
-#include "common/formats/strict_json.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/progress_bar.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 constexpr std::size_t kit_size_max = 1U << 20U;
@@ -34,7 +40,7 @@ constexpr std::string_view example_kit =
 
 // Words are shown as they are, since a shell may be given them again.
 bool is_word(const Json& json) {
-  return json.is_string() && json == printable(json.get_ref<const std::string&>());
+  return json.is_string() && json.as_string() == printable(json.as_string());
 }
 
 bool is_word_list(const Json& json) {
@@ -52,7 +58,7 @@ bool is_kit(const Json& json) {
 
 Kit read_kit(const std::string& directory) {
   const std::string path = directory + "/dsys.json";
-  const std::optional<std::string> text = study::text_of_file(path, kit_size_max);
+  const std::optional<std::string> text = read_text_file(path, kit_size_max);
   if (!text) {
     throw UsageError(
         fmt::format("{}: there is no dsys.json; `dsys PROBLEM start DIR` makes a folder with one, "
@@ -69,12 +75,12 @@ Kit read_kit(const std::string& directory) {
   const Json language = json.value("language", Json());
   return {.directory = directory,
           .problem = json["problem"].get<std::string>(),
-          .build = json.value("build", std::vector<WordList>{}),
+          .build = json.value("build", Json::array()).get<std::vector<WordList>>(),
           .run = json["run"].get<WordList>(),
           .language = language.is_string() ? language.get<std::string>() : ""};
 }
 
-void check_problem_of(const Kit& kit, const Problem& problem) {
+void check_problem_of(const Kit& kit, const problem::Problem& problem) {
   if (kit.problem != problem.name) {
     throw UsageError(fmt::format("{}: its dsys.json is of problem {}; name that one in place of {}",
                                  in_quotes(kit.directory), in_quotes(kit.problem), problem.name));
@@ -85,9 +91,9 @@ namespace {
 
 // Runs the build commands. The output of the first that fails; none: all is built.
 std::optional<std::string> build_kit(const Kit& kit) {
-  ProgressBar bar("building");
+  screen::ProgressBar bar("building");
   for (const WordList& words : kit.build) {
-    const std::string command = shell_words(words);
+    const std::string command = shell_join(words);
     try {
       bridge::Program build({.words = command + " 2>&1", .directory = kit.directory}, build_limits);
       const bridge::Program::Finished finished =
@@ -102,10 +108,11 @@ std::optional<std::string> build_kit(const Kit& kit) {
 
 }  // namespace
 
-BuiltProgram built_program(const Problem& problem, const std::string& directory) {
+BuiltProgram built_program(const problem::Problem& problem, const std::string& directory) {
   const Kit kit = read_kit(directory);
   check_problem_of(kit, problem);
-  return {.cast = played_by(problem, {.words = shell_words(kit.run), .directory = kit.directory}),
+  return {.implementation = problem::played_by(
+              problem, {.words = shell_join(kit.run), .directory = kit.directory}),
           .complaint = build_kit(kit)};
 }
 
@@ -119,9 +126,9 @@ bool is_by_product(std::string_view name) {
   return begins('.') || name == "__pycache__" || is_of_emacs || is_of_vim || is_copy;
 }
 
-void print_complaint(const BuiltProgram& program, Terminal& terminal) {
-  terminal.line(terminal.styled(Style::bad, "It does not build:"));
+void print_complaint(const BuiltProgram& program, screen::Terminal& terminal) {
+  terminal.line(terminal.styled(screen::Style::bad, "It does not build:"));
   terminal.line(*program.complaint);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

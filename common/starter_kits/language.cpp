@@ -1,18 +1,24 @@
 #include "common/starter_kits/language.hpp"
 
-#include "common/starter_kits/template.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/time.hpp"
+#include "common/formats/json.hpp"
+#include "common/starter_kits/template.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
+#include <cstddef>
+#include <cstdint>
+#include <map>
 #include <sstream>
+#include <string>
+#include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 std::string raised(std::string word) {
@@ -174,4 +180,4 @@ KitFile Language::filled(const Json& values) const {
           .text = with_blank_lines(fill_template(body_, values), std::stoul(word("blank lines")))};
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

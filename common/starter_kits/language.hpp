@@ -12,8 +12,8 @@
 //   true, false, null, empty list, list of, enumerator, structure, milliseconds     the values
 #pragma once
 
-#include "common/formats/json.hpp"
 #include "common/core/type.hpp"
+#include "common/formats/json.hpp"
 
 #include <cstdint>
 #include <initializer_list>
@@ -21,7 +21,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 
 struct KitFile {
   std::string path;
@@ -65,4 +65,4 @@ class Language {
 std::string with_inside(std::string text, std::string_view mark, std::string_view inside);
 std::string capitalised(const std::string& word);
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

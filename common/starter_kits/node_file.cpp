@@ -8,10 +8,11 @@
 #include <map>
 #include <set>
 #include <sstream>
+#include <string>
 #include <utility>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 std::string with_small_initial(std::string name) {
@@ -211,4 +212,4 @@ KitFile first_file_of(const problem::Problem& problem, const Handlers& handlers,
   return language.filled(values);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

@@ -1,6 +1,7 @@
 #include "common/starter_kits/template.hpp"
 
 #include "common/core/assert.hpp"
+#include "common/formats/json.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -8,9 +9,11 @@
 #include <algorithm>
 #include <cstddef>
 #include <sstream>
+#include <string>
+#include <string_view>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 namespace {
 
 constexpr std::size_t columns = 100;
@@ -84,12 +87,12 @@ class Filler {
     if (mark == "~") return {prose_mark};
     if (mark == ",") return {',', fold_mark};
     const Json& value = value_of(mark);
-    return value.is_string() ? value.get<std::string>() : value.dump();
+    return value.is_string() ? value.get<std::string>() : value.dump_sorted();
   }
 
   void fill_section(const std::string& mark, std::string_view body, std::string& out) {
     const Json& value = value_of(mark.substr(1));
-    const bool is_absent = value.is_array() ? value.empty() : value == false || value == Json("");
+    const bool is_absent = value.is_array() ? value.empty() : value == false || value == "";
     if (mark.front() == '^') {
       if (is_absent) fill(body, out);
     } else if (!value.is_array()) {
@@ -224,4 +227,4 @@ Json with_places(Json list) {
   return list;
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

@@ -16,7 +16,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::cli {
+namespace dsys::starter_kits {
 
 // A template is a file of ours: a name that has no value, or a section without an end, is asserted.
 std::string fill_template(std::string_view text, const Json& values);
@@ -24,4 +24,4 @@ std::string fill_template(std::string_view text, const Json& values);
 // Tells each element whether it is the `first`, and by `comma` whether one more follows.
 Json with_places(Json list);
 
-}  // namespace dsys::cli
+}  // namespace dsys::starter_kits

@@ -1,19 +1,20 @@
-// A class's grades on the screen, and for spreadsheets and other tools.
-#include "common/grading/classroom/grade_class.hpp"
-#include "common/formats/json.hpp"
-#include "common/narration/run_report.hpp"
+#include "common/grading/classroom/class_report.hpp"
+
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
+#include "common/grading/report_formats.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-namespace dsys::cli {
+namespace dsys::grading {
 namespace {
 
 constexpr std::size_t name_columns_max = 24;
@@ -38,15 +39,15 @@ std::string telling_line(const std::string& text) {
 // The same for the same mistake of two students: without the numbers and texts of one run.
 std::string cause_of(const Json& loss) {
   if (!loss["verdict"].is_null()) {
-    return fmt::format("{} {}{}", loss["verdict"]["id"].get<std::string>(),
-                       loss["verdict"]["name"].get<std::string>(),
+    return fmt::format("{} {}{}", loss["verdict"]["id"].as_string(),
+                       loss["verdict"]["name"].as_string(),
                        loss["kind"] == "not_seen" ? " (never seen)" : "");
   }
   if (loss["failure"].is_null()) return "a run never comes to rest";
-  const std::string what = loss["failure"]["what"];
+  const std::string& what = loss["failure"]["what"].as_string();
   const std::string kind = what.substr(0, what.find_first_of(":;(\n"));
   const std::string cause = "the program " + kind.substr(0, kind.find_last_not_of(' ') + 1);
-  const std::string said = telling_line(loss["failure"]["last_words"]);
+  const std::string said = telling_line(loss["failure"]["last_words"].as_string());
   const std::string error = said.substr(0, said.find_first_of(": "));
   return error.size() > 5 && error.ends_with("Error") ? fmt::format("{}: {}", cause, error) : cause;
 }
@@ -57,16 +58,16 @@ std::string first_loss_in(const Json& grade) {
     for (const Json& loss : group["losses"]) {
       if (loss["kind"] == "not_run") continue;
       const Json& failure = loss["failure"];
-      std::string text = fmt::format("{}: {}", group["id"].get<std::string>(), cause_of(loss));
+      std::string text = fmt::format("{}: {}", group["id"].as_string(), cause_of(loss));
       if (failure.is_null()) return text;
-      const std::string what = failure["what"];
+      const std::string& what = failure["what"].as_string();
       if (what.starts_with("does not build")) {
         return "does not build: " + telling_line(what.substr(what.find('\n') + 1));
       }
-      const std::string said = telling_line(failure["last_words"]);
+      const std::string said = telling_line(failure["last_words"].as_string());
       const bool has_said_why = what.starts_with("ended by itself") || what == "does not start";
       if (!has_said_why || said.empty()) return text;
-      return fmt::format("{}: {}", group["id"].get<std::string>(), said);
+      return fmt::format("{}: {}", group["id"].as_string(), said);
     }
   }
   return {};
@@ -96,10 +97,10 @@ void add_mistakes(const std::string& student, const Json& group, std::vector<Sha
                               [&](const SharedMistake& one) { return one.cause == cause; });
     if (known == all.end()) known = all.insert(known, {.cause = cause});
     if (!loss["verdict"].is_null()) {
-      known->property = loss["verdict"]["id"];
-      known->guarantee = loss["verdict"]["sentence"];
+      known->property = loss["verdict"]["id"].as_string();
+      known->guarantee = loss["verdict"]["sentence"].as_string();
     }
-    add_once(known->groups, group["id"]);
+    add_once(known->groups, group["id"].as_string());
     add_once(known->students, student);
   }
 }
@@ -141,10 +142,11 @@ std::string some_of(const std::vector<std::string>& names) {
 }
 
 // The flaws that are shown by this guarantee.
-std::vector<std::string_view> flaws_that_break(const Problem& problem, std::string_view property) {
+std::vector<std::string_view> flaws_that_break(const problem::Problem& problem,
+                                               std::string_view property) {
   constexpr std::size_t shown = 4;
   std::vector<std::string_view> names;
-  for (const Flaw& flaw : problem.flaws) {
+  for (const check::Flaw& flaw : problem.flaws) {
     const bool fits = flaw.part.empty() && flaw.exposures.front().property == property;
     if (fits && names.size() < shown) names.push_back(flaw.name());
   }
@@ -153,9 +155,9 @@ std::vector<std::string_view> flaws_that_break(const Problem& problem, std::stri
 
 // `along`: what the same students have lost too, most often by the same mistake.
 void print_mistake(const GradedClass& all, const SharedMistake& mistake,
-                   const std::vector<std::string>& along, Terminal& terminal) {
+                   const std::vector<std::string>& along, screen::Terminal& terminal) {
   terminal.labelled(
-      terminal.styled(Style::bad,
+      terminal.styled(screen::Style::bad,
                       fmt::format("  {} of {} ", mistake.students.size(), all.marks.size())),
       fmt::format("lost points in {}: {}", fmt::join(mistake.groups, ", "), mistake.cause));
   if (!mistake.guarantee.empty()) terminal.labelled("    Rule: ", mistake.guarantee);
@@ -167,14 +169,14 @@ void print_mistake(const GradedClass& all, const SharedMistake& mistake,
                     fmt::format("dsys {} break {}", all.problem->name, fmt::join(flaws, ", or ")));
 }
 
-void print_passes(const GradedClass& all, Terminal& terminal) {
+void print_passes(const GradedClass& all, screen::Terminal& terminal) {
   std::vector<unsigned> points;
   unsigned of = 0;
   for (const Mark& mark : all.marks) {
     const Json grade = grade_in(mark);
     if (grade.is_null()) continue;
-    points.push_back(grade["score"]);
-    of = grade["of"];
+    points.push_back(grade["score"].get<unsigned>());
+    of = grade["of"].get<unsigned>();
   }
   std::sort(points.begin(), points.end());
   std::string text = fmt::format("Passed: {} of {}, at {}% or more.",
@@ -187,7 +189,7 @@ void print_passes(const GradedClass& all, Terminal& terminal) {
   if (points.size() < all.marks.size()) {
     text += fmt::format(" No grade: {}.", all.marks.size() - points.size());
   }
-  terminal.line(terminal.styled(Style::strong, text));
+  terminal.line(terminal.styled(screen::Style::strong, text));
 }
 
 // --- For other tools ---
@@ -206,8 +208,21 @@ std::string_view status_word(const Mark& mark) {
   return mark.kind == Mark::Kind::not_gradable ? "not_gradable" : "not_judged";
 }
 
-std::string text_or_null(const std::string& text) {
-  return text.empty() ? "null" : json_quoted(text);
+Json student_json(const Student& student, const Mark& mark) {
+  const bool is_graded = mark.kind == Mark::Kind::graded;
+  return {{"name", student.name},
+          {"folder", printable(student.folder.string())},
+          {"status", status_word(mark)},
+          {"why", Json::string_or_null(printable(mark.why))},
+          {"first_loss", is_graded ? Json::string_or_null(first_loss_of(mark)) : Json()},
+          {"grade", is_graded ? Json::raw(mark.json) : Json()}};
+}
+
+Json mistake_json(const SharedMistake& mistake) {
+  return {{"cause", mistake.cause},
+          {"property", Json::string_or_null(mistake.property)},
+          {"groups", mistake.groups},
+          {"students", mistake.students}};
 }
 
 }  // namespace
@@ -221,18 +236,18 @@ bool has_passed(const Mark& mark) {
   return mark.kind == Mark::Kind::graded && grade_in(mark)["passed"] == true;
 }
 
-void print_class_head(const GradedClass& all, Terminal& terminal) {
+void print_class_head(const GradedClass& all, screen::Terminal& terminal) {
   terminal.paragraph(terminal.styled(
-      Style::strong,
+      screen::Style::strong,
       fmt::format("{}: {}", all.problem->title, counted(all.roster.students.size(), "student"))));
-  terminal.line(fmt::format("Sandbox: {}", name_of_walls(all.walls)));
+  terminal.line(fmt::format("Sandbox: {}", sandbox_name(all.sandbox_kind)));
   if (!all.roster.left_out.empty()) terminal.labelled("Left out: ", some_of(all.roster.left_out));
   terminal.line();
-  terminal.line(terminal.styled(Style::faint,
+  terminal.line(terminal.styled(screen::Style::faint,
                                 student_column(all, "student") + "  points  stage  first loss"));
 }
 
-void print_student(const GradedClass& all, std::size_t student, Terminal& terminal) {
+void print_student(const GradedClass& all, std::size_t student, screen::Terminal& terminal) {
   const Mark& mark = all.marks[student];
   const Json grade = grade_in(mark);
   const auto number = [&](const char* name) { return grade.is_null() ? "-" : grade[name].dump(); };
@@ -241,10 +256,11 @@ void print_student(const GradedClass& all, std::size_t student, Terminal& termin
     terminal.line(name.substr(0, end));
     name.erase(0, end + 1);
   }
-  const std::string label = fmt::format("{}  {}  {:>5}", name,
-                                        terminal.styled(has_passed(mark) ? Style::good : Style::bad,
-                                                        fmt::format("{:>6}", number("score"))),
-                                        all.has_stages ? number("stage_reached") : "-");
+  const std::string label =
+      fmt::format("{}  {}  {:>5}", name,
+                  terminal.styled(has_passed(mark) ? screen::Style::good : screen::Style::bad,
+                                  fmt::format("{:>6}", number("score"))),
+                  all.has_stages ? number("stage_reached") : "-");
   const std::string loss = first_loss_of(mark);
   if (loss.empty()) return terminal.line(label);
   const std::size_t room = std::max(terminal.width(), 60U) - columns_of(label) - 2;
@@ -252,12 +268,12 @@ void print_student(const GradedClass& all, std::size_t student, Terminal& termin
                             columns_of(loss) <= room ? loss : printable_line(loss, room - 3)));
 }
 
-void print_class_summary(const GradedClass& all, Terminal& terminal) {
+void print_class_summary(const GradedClass& all, screen::Terminal& terminal) {
   std::vector<SharedMistake> mistakes = mistakes_of(all);
   std::erase_if(mistakes, [](const SharedMistake& one) { return one.students.size() < 2; });
   if (!mistakes.empty()) {
     terminal.line();
-    terminal.line(terminal.styled(Style::strong, "What many got wrong"));
+    terminal.line(terminal.styled(screen::Style::strong, "What many got wrong"));
   }
   for (std::size_t told = 0; told < mistakes_told_max && !mistakes.empty(); ++told) {
     const SharedMistake first = mistakes.front();
@@ -275,27 +291,16 @@ void print_class_summary(const GradedClass& all, Terminal& terminal) {
   print_passes(all, terminal);
 }
 
-std::string class_json(const GradedClass& all) {
-  std::vector<std::string> students;
+Json class_json(const GradedClass& all) {
+  Json students = Json::array();
   for (std::size_t i = 0; i < all.marks.size(); ++i) {
-    const Student& student = all.roster.students[i];
-    const Mark& mark = all.marks[i];
-    const bool is_graded = mark.kind == Mark::Kind::graded;
-    students.push_back(fmt::format(
-        R"({{"name":{},"folder":{},"status":"{}","why":{},"first_loss":{},"grade":{}}})",
-        json_quoted(student.name), json_quoted(printable(student.folder.string())),
-        status_word(mark), text_or_null(printable(mark.why)),
-        text_or_null(is_graded ? first_loss_of(mark) : ""), is_graded ? mark.json : "null"));
+    students.push_back(student_json(all.roster.students[i], all.marks[i]));
   }
-  std::vector<std::string> mistakes;
-  for (const SharedMistake& one : mistakes_of(all)) {
-    mistakes.push_back(fmt::format(R"({{"cause":{},"property":{},"groups":{},"students":{}}})",
-                                   json_quoted(one.cause), text_or_null(one.property),
-                                   texts_json(one.groups), texts_json(one.students)));
-  }
-  return fmt::format(R"({{"problem":{},"sandbox":"{}","students":{},"left_out":{},"mistakes":{}}})",
-                     json_quoted(all.problem->name), name_of_walls(all.walls), json_array(students),
-                     texts_json(all.roster.left_out), json_array(mistakes));
+  return {{"problem", all.problem->name},
+          {"sandbox", sandbox_name(all.sandbox_kind)},
+          {"students", std::move(students)},
+          {"left_out", all.roster.left_out},
+          {"mistakes", Json::array_of(mistakes_of(all), mistake_json)}};
 }
 
 // By RFC 4180, behind the mark by which spreadsheets know UTF-8. Who has no grade has empty cells.
@@ -305,7 +310,7 @@ std::string class_csv(const GradedClass& all) {
   for (const Mark& mark : all.marks) {
     grades.push_back(grade_in(mark));
     if (grades.back().is_null()) continue;
-    for (const Json& group : grades.back()["groups"]) add_once(groups, group["id"]);
+    for (const Json& group : grades.back()["groups"]) add_once(groups, group["id"].as_string());
   }
   std::string text = "\uFEFFstudent,status,points,of,passed,stage,";
   for (const std::string& id : groups) text += csv_text(id) + ',';
@@ -348,4 +353,4 @@ std::string class_junit(const GradedClass& all) {
                      all.problem->name, suites);
 }
 
-}  // namespace dsys::cli
+}  // namespace dsys::grading

@@ -1,0 +1,45 @@
+// A run that broke something, as `check` keeps it and tells of it.
+#pragma once
+
+#include "common/formats/json.hpp"
+#include "common/narration/shrunk_run.hpp"
+#include "common/problem/implementation_choice.hpp"
+#include "common/problem/problem.hpp"
+#include "common/terminal/terminal.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace dsys::story {
+
+struct Breakdown {
+  const sim::Scenario* scenario = nullptr;
+  check::RunOptions run;
+  std::vector<check::Verdict> broken;
+  std::optional<check::RunFailure> failure;
+  bool is_storm = false;  // it would not have ended by itself
+  std::optional<ShrunkRun> shrunk{};
+};
+
+// Of a run that is not fine.
+Breakdown breakdown_of(const sim::Scenario& scenario, const check::RunOptions& run,
+                       const check::RunResult& result);
+
+// The ID of the property that was violated first. A violation at the end of the run counts as last.
+std::string_view first_broken(const std::vector<check::Verdict>& broken);
+
+// Looks for a smaller run that breaks what broke first.
+void shrink(Breakdown& breakdown, const problem::Problem& problem,
+            const problem::ImplementationChoice& choice);
+
+// What broke, and the command that shows it.
+void print_breakdown(const problem::Problem& problem, const Breakdown& breakdown,
+                     const std::string& implementation, screen::Terminal& terminal);
+
+// An object with "violations", "failure", and "shrunk", which are empty or null if the run passed.
+Json breakdown_members(const problem::Problem& problem, const std::optional<Breakdown>& breakdown,
+                       const std::string& implementation);
+
+}  // namespace dsys::story
