@@ -540,7 +540,7 @@ std::string complaint_with_place(std::string_view text, const JsonFault& fault) 
   const char line_end = text.find('\n') == std::string_view::npos ? '\r' : '\n';
   return fmt::format("{}; see line {}, column {}{}{}", fault.complaint,
                      1 + std::count(before.begin(), before.end(), line_end),
-                     1 + columns_of(before.substr(before.rfind(line_end) + 1)),
+                     1 + count_code_points(before.substr(before.rfind(line_end) + 1)),
                      slip.cause.empty() ? "" : ": ", slip.cause);
 }
 

@@ -22,8 +22,12 @@ Explorer::Explorer(const Exploration& exploration, const Implementation& impleme
   }
   if (reduces_.names) take_symmetric(judges);
   observation_of({});  // number 0: nothing was seen
+  Monitor states;
+  for (std::uint32_t i = 0; i < judges.size(); ++i) {
+    states.push_back(checker_states_.intern(i, std::move(judges[i])));
+  }
   try {
-    monitor_of(std::move(judges), no_violation);
+    monitor_of(std::move(states), no_violation);
     root_ = open();
   } catch (const Asymmetry& found) {
     tell_apart(found);

@@ -9,6 +9,7 @@
 
 #include "common/properties/property.hpp"
 #include "common/model_checker/exploration.hpp"
+#include "common/model_checker/checker_states.hpp"
 #include "common/model_checker/flat_table.hpp"
 #include "common/model_checker/node_state.hpp"
 #include "common/model_checker/breadth_first_search.hpp"
@@ -102,6 +103,7 @@ class Explorer {
     std::uint32_t output = UINT32_MAX;
   };
   using Judges = std::vector<std::unique_ptr<check::Judge>>;
+  using Monitor = std::vector<std::uint32_t>;  // for each property, a number in checker_states_
   struct ArmedAlarm {
     std::uint32_t alarm = 0;
     std::uint32_t bound = 0;  // that it counts against
@@ -163,8 +165,8 @@ class Explorer {
     return number_of(observation_numbers_, encoded(seen), [&] { observations_.push_back(seen); });
   }
 
-  std::uint32_t monitor_of(Judges judges, std::uint32_t violation);
-  std::uint32_t monitor_alone(Judges judges, std::uint32_t violation);
+  std::uint32_t monitor_of(Monitor states, std::uint32_t violation);
+  std::uint32_t monitor_alone(Monitor states, std::uint32_t violation);
 
   // --- What a node does ---
 
@@ -317,7 +319,8 @@ class Explorer {
   std::deque<Alarm> alarms_;
   std::deque<SharedValue> outputs_;
   std::deque<std::vector<Observed>> observations_;
-  std::deque<Judges> monitors_;
+  CheckerStates checker_states_;
+  std::deque<Monitor> monitors_;
   std::unordered_map<std::string, std::uint32_t> letter_numbers_;
   std::unordered_map<std::string, std::uint32_t> life_numbers_;
   std::unordered_map<std::string, std::uint32_t> alarm_numbers_;

@@ -76,15 +76,14 @@ std::uint32_t Explorer::alarm_of(std::uint32_t seat, const SharedValue& timer) {
   return number_of(alarm_numbers_, bytes, [&] { alarms_.push_back({seat, timer}); });
 }
 
-std::uint32_t Explorer::monitor_of(Judges judges, std::uint32_t violation) {
+std::uint32_t Explorer::monitor_of(Monitor states, std::uint32_t violation) {
   const std::size_t known = monitors_.size();
-  const std::uint32_t number = monitor_alone(std::move(judges), violation);
+  const std::uint32_t number = monitor_alone(std::move(states), violation);
   if (merges() && monitors_.size() > known) {
     number_renamed(renamed_monitors_, number, [&](std::uint32_t renaming) {
-      Judges renamed;
-      renamed.reserve(monitors_[number].size());
-      for (const auto& one : monitors_[number]) {
-        renamed.push_back(one->renamed(renamings_[renaming]));
+      Monitor renamed = monitors_[number];
+      for (std::uint32_t& state : renamed) {
+        state = checker_states_.rename(state, renamings_[renaming], renaming);
       }
       return monitor_alone(std::move(renamed), violation);
     });
@@ -92,14 +91,11 @@ std::uint32_t Explorer::monitor_of(Judges judges, std::uint32_t violation) {
   return number;
 }
 
-std::uint32_t Explorer::monitor_alone(Judges judges, std::uint32_t violation) {
+std::uint32_t Explorer::monitor_alone(Monitor states, std::uint32_t violation) {
   std::string bytes = encoded(violation);
-  for (const auto& one : judges) {
-    one->encode_to(bytes);
-    encode(bytes, std::uint8_t{0});
-  }
+  for (const std::uint32_t state : states) encode(bytes, state);
   return number_of(monitor_numbers_, bytes, [&] {
-    monitors_.push_back(std::move(judges));
+    monitors_.push_back(std::move(states));
     violations_.push_back(violation);
   });
 }
@@ -213,22 +209,34 @@ std::uint32_t Explorer::output_of_event(const AnyValue& output) {
 }
 
 std::uint32_t Explorer::judge(std::uint32_t monitor, std::uint32_t observation) {
-  Judges judges;
-  judges.reserve(monitors_[monitor].size());
-  for (const auto& one : monitors_[monitor]) judges.push_back(one->clone());
-  std::uint32_t violation = violations_[monitor];
+  if (violations_[monitor] != no_violation) return monitor;
+  std::vector<Event> events;
+  events.reserve(observations_[observation].size());
   for (const Observed& one : observations_[observation]) {
-    const Event event{
-        .kind = one.kind,
-        .node = one.node,
-        .peer = one.peer,
-        .message = one.letter == UINT32_MAX ? nullptr : letters_[one.letter].message.get(),
-        .output = one.output == UINT32_MAX ? nullptr : outputs_[one.output].get()};
-    for (std::uint32_t i = 0; i < judges.size() && violation == no_violation; ++i) {
-      if (judges[i]->observe(event)) violation = i;
-    }
+    events.push_back(
+        {.kind = one.kind,
+         .node = one.node,
+         .peer = one.peer,
+         .message = one.letter == UINT32_MAX ? nullptr : letters_[one.letter].message.get(),
+         .output = one.output == UINT32_MAX ? nullptr : outputs_[one.output].get()});
   }
-  return monitor_of(std::move(judges), violation);
+  Monitor states = monitors_[monitor];
+  std::uint32_t violation = no_violation;
+  std::size_t accepted = events.size();
+  for (std::uint32_t i = 0; i < states.size(); ++i) {
+    const CheckerStates::Transition step = checker_states_.observe(states[i], events, observation);
+    states[i] = step.next;
+    if (step.accepted >= accepted) continue;
+    accepted = step.accepted;
+    violation = i;
+  }
+  if (violation == no_violation) return monitor_of(std::move(states), violation);
+  // Checking stops at the first violation: later properties do not see the event that causes it.
+  for (std::uint32_t i = 0; i < states.size(); ++i) {
+    const std::size_t seen = i <= violation ? accepted + 1 : accepted;
+    states[i] = checker_states_.observe(monitors_[monitor][i], {events.data(), seen}).next;
+  }
+  return monitor_of(std::move(states), violation);
 }
 
 unsigned Explorer::bound_of(std::uint32_t kind) const {

@@ -4,8 +4,8 @@
 #include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/terminal/colors.hpp"
-#include "common/terminal/folding.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/terminal/wrapping.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -7,8 +7,8 @@
 #include "common/os/shell_quoting.hpp"
 #include "common/problem/problem.hpp"
 #include "common/terminal/colors.hpp"
-#include "common/terminal/folding.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/terminal/text_width.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -146,7 +146,7 @@ void print_command(std::string_view label, std::string_view command, screen::Ter
   std::string row = std::string(label).append(options[0]);
   for (std::size_t i = 1; i < options.size(); ++i) {
     const std::size_t backslash = i + 1 < options.size() ? 2 : 0;
-    if (columns_of(row) + 1 + columns_of(options[i]) + backslash > limit) {
+    if (screen::columns_of(row) + 1 + screen::columns_of(options[i]) + backslash > limit) {
       terminal.part(row);
       terminal.line(" \\");
       row.assign(indent, ' ').append(options[i]);

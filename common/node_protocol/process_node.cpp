@@ -1,6 +1,7 @@
 #include "common/node_protocol/process_node.hpp"
 
 #include "common/core/text.hpp"
+#include "common/os/launcher.hpp"
 #include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>

@@ -13,6 +13,8 @@
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/pager.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/terminal/text_width.hpp"
+#include "common/terminal/wrapping.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -196,13 +198,13 @@ std::string continuation_of(const std::string& line, std::size_t indent) {
 CodeLines code_within(const CodeLines& lines, std::size_t width) {
   CodeLines rows;
   for (const std::string& line : lines) {
-    if (columns_of(line) <= width) {
+    if (screen::columns_of(line) <= width) {
       rows.push_back(line);
       continue;
     }
     const std::size_t indent = std::min(line.find_first_not_of(' '), width / 6);
     std::string rest = line;
-    while (columns_of(rest) > width) {
+    while (screen::columns_of(rest) > width) {
       std::size_t end = rest.rfind(' ', width);
       if (end == std::string::npos || end < width / 2) end = width;
       while (continues_character(rest[end])) --end;
@@ -220,14 +222,14 @@ class SolutionPage {
       : terminal_(terminal), width_(std::max(terminal.width(), 40U)) {}
 
   void prose(std::string_view text, screen::Style style = screen::Style::plain) {
-    for (const std::string& row : lines_within(text, std::min<std::size_t>(width_, 100))) {
+    for (const std::string& row : screen::lines_within(text, std::min<std::size_t>(width_, 100))) {
       rows_.push_back(terminal_.styled(style, row));
     }
   }
 
   void rule(const std::string& name) {
     std::string row = fmt::format("{0}{0} {1} ", dash(), name);
-    while (columns_of(row) < width_) row += dash();
+    while (screen::columns_of(row) < width_) row += dash();
     prose("");
     rows_.push_back(terminal_.styled(screen::Style::node, row));
   }
@@ -267,7 +269,7 @@ class SolutionPage {
     const std::string bar = terminal_.styled(screen::Style::faint, terminal_.unicode() ? "│" : "|");
     for (std::size_t i = 0; i < left.size(); ++i) {
       rows_.push_back(fmt::format("{}{} {}{}{}", left[i],
-                                  std::string(half - columns_of(left[i]), ' '), bar,
+                                  std::string(half - screen::columns_of(left[i]), ' '), bar,
                                   right[i].empty() ? "" : " ", right[i]));
     }
   }

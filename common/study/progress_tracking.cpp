@@ -82,7 +82,7 @@ study::Progress known_progress() {
 
 std::vector<std::string> heads_of(const problem::Problem& problem) {
   std::vector<std::string> heads;
-  for (const study::Section& section : study::sections_of(problem.reading)) {
+  for (const screen::Section& section : screen::sections_of(problem.reading)) {
     heads.emplace_back(section.head);
   }
   return heads;

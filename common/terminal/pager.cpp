@@ -54,8 +54,8 @@ std::optional<std::size_t> shown_in_pager(const std::string& text) {
   std::FILE* const pager = popen(command.c_str(), "w");
   if (pager == nullptr) return std::nullopt;
   // Only now, so that the pager itself still hears them.
-  const Ignored interrupt(SIGINT);
-  const Ignored broken_pipe(SIGPIPE);
+  const ScopedSignalIgnore interrupt(SIGINT);
+  const ScopedSignalIgnore broken_pipe(SIGPIPE);
   os::shrink_pipe(fileno(pager), pipe_size);
   const std::size_t taken = fed(fileno(pager), text);
   if (could_not_run(pclose(pager))) return std::nullopt;

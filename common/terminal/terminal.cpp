@@ -89,7 +89,7 @@ std::string fitted_to_errors(std::string_view text) {
   std::_Exit(0);
 }
 
-[[noreturn]] void refuse_file(const GrowingFile& file) {
+[[noreturn]] void refuse_file(const AtomicFileWriter& file) {
   throw UsageError(
       fmt::format("{}: cannot be written ({})", in_quotes(file.path()), std::strerror(errno)));
 }
@@ -109,7 +109,7 @@ Terminal::Terminal() {
 }
 
 Terminal::Terminal(std::string_view option, const std::string& path) : file_(path) {
-  if (can_write_whole(path)) return;
+  if (can_write_atomically(path)) return;
   throw UsageError(
       fmt::format("{} {}: cannot be written ({}); name a file in a folder that exists and is yours",
                   option, in_quotes(path), std::strerror(errno)));
@@ -189,7 +189,7 @@ void complain(std::string_view line) {
 }
 
 std::string printed(const std::function<void(Terminal& terminal)>& print) {
-  const cli::Scratch scratch;
+  const TemporaryFolder scratch;
   const std::filesystem::path path = scratch.path() / "text";
   Terminal terminal("a temporary file", path.string());
   print(terminal);

@@ -61,7 +61,7 @@ class Terminal {
   bool unicode_ = false;
   unsigned width_ = 80;
   std::optional<unsigned> height_{};
-  std::optional<GrowingFile> file_{};  // none: standard output
+  std::optional<AtomicFileWriter> file_{};  // none: standard output
   std::string buffer_;
 };
 

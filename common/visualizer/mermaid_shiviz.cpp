@@ -2,6 +2,7 @@
 #include "common/core/text.hpp"
 #include "common/formats/json.hpp"
 #include "common/formats/statements.hpp"
+#include "common/terminal/wrapping.hpp"
 #include "common/visualizer/export.hpp"
 
 #include <fmt/format.h>
@@ -25,7 +26,7 @@ std::vector<std::string> rows_of_note(std::string_view text, std::size_t columns
   std::size_t left = sentence_size_max;
   for (const std::string_view line : pieces_between(text, '\n')) {
     if (line.empty() || left == 0) continue;
-    const std::vector<std::string> more = lines_within(printable_line(line, left), columns);
+    const std::vector<std::string> more = screen::lines_within(printable_line(line, left), columns);
     rows.insert(rows.end(), more.begin(), more.end());
     left -= std::min(left, line.size());
   }

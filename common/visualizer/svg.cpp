@@ -1,6 +1,8 @@
 // A still as a picture for a slide: lanes on the left, the story on the right. It has attributes
 // and no style sheet, which programs for slides do not all read.
 #include "common/core/text.hpp"
+#include "common/terminal/text_width.hpp"
+#include "common/terminal/wrapping.hpp"
 #include "common/visualizer/export.hpp"
 #include "common/visualizer/labels.hpp"
 
@@ -33,9 +35,9 @@ std::string_view colour_of(std::size_t lane) {
 // A word that is longer than a line is cut.
 std::vector<std::string> wrapped(std::string_view text, std::size_t columns) {
   constexpr std::size_t size_max = 600;
-  std::vector<std::string> lines = lines_within(printable_line(text, size_max), columns);
+  std::vector<std::string> lines = screen::lines_within(printable_line(text, size_max), columns);
   for (std::string& one : lines) {
-    if (columns_of(one) > columns) one = printable_line(one, columns - 3);
+    if (screen::columns_of(one) > columns) one = printable_line(one, columns - 3);
   }
   return lines;
 }

@@ -1,12 +1,12 @@
 // The asserts of graded_test.cpp.in: what a problem's grading, its searches and its shrunk stories
-// come to. The tables in tests/NAME/README.md are made here: DSYS_UPDATE_GOLDEN=1 writes them.
+// come to. The tables in build/default/reports are written here.
 #include "tests/support/graded.hpp"
 
 #include "common/grading/grade.hpp"
-#include "common/narration/shrunk_run.hpp"
 #include "common/grading/scoring.hpp"
+#include "common/narration/shrunk_run.hpp"
 #include "tests/support/paths.hpp"
-#include "tests/support/written.hpp"
+#include "tests/support/report.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -27,18 +27,18 @@
 namespace dsys {
 namespace {
 
-using study::Grade;
-using study::GroupResult;
-using study::Loss;
+using grading::Grade;
+using grading::GroupResult;
+using grading::Loss;
 
 // --- Grading ---
 
 Grade grade_of(const problem::Problem& problem, const check::Flaw* flaw) {
-  const cli::Cast cast{.flaw = flaw};
-  return study::grade(
+  const problem::ImplementationChoice choice{.flaw = flaw};
+  return grading::grade(
       problem.rubric,
-      {.jobs = 2, .patience = problem.patience, .run = [&](const study::GradedRun& run) {
-         return cli::outcome_of(problem, cast, run);
+      {.jobs = 2, .patience = problem.patience, .run = [&](const grading::GradedRun& run) {
+         return grading::outcome_of(problem, choice, run);
        }});
 }
 
@@ -48,7 +48,7 @@ using Losers = std::map<std::string, std::vector<std::string>>;
 
 Losers losers_of(const problem::Problem& problem) {
   Losers losers;
-  std::ifstream file(fmt::format("{}/tests/{}/losers.txt", source_folder, problem.name));
+  std::ifstream file(fmt::format("{}/tests/grading/{}/losers.txt", source_folder, problem.name));
   REQUIRE(file.good());
   for (std::string line; std::getline(file, line);) {
     if (line.empty() || line.front() == '#') continue;
@@ -120,9 +120,9 @@ void check_stories(const problem::Problem& problem) {
   }
 }
 
-std::vector<study::Group> groups_of(const problem::Problem& problem) {
-  std::vector<study::Group> groups;
-  for (const study::Stage& stage : problem.rubric.stages) {
+std::vector<problem::Group> groups_of(const problem::Problem& problem) {
+  std::vector<problem::Group> groups;
+  for (const problem::Stage& stage : problem.rubric.stages) {
     CHECK_FALSE(stage.groups.empty());
     groups.insert(groups.end(), stage.groups.begin(), stage.groups.end());
   }
@@ -134,7 +134,7 @@ std::vector<study::Group> groups_of(const problem::Problem& problem) {
 std::string table_of(const problem::Problem& problem) {
   std::string head = "| flaw | score |";
   std::string rule = "|---|---|";
-  for (const study::Group& group : groups_of(problem)) {
+  for (const problem::Group& group : groups_of(problem)) {
     head += fmt::format(" {} |", group.id);
     rule += "---|";
   }
@@ -142,7 +142,7 @@ std::string table_of(const problem::Problem& problem) {
   for (const Row& row : matrix_of(problem)) {
     table += fmt::format("| `{}` | {} |", short_name(row.flaw), row.grade.points);
     for (const GroupResult& one : row.grade.groups) {
-      const unsigned lost = study::points_of(*one.group) - one.points;
+      const unsigned lost = problem::points_of(*one.group) - one.points;
       table += lost == 0 ? "  |" : fmt::format(" -{} |", lost);
     }
     table += "\n";
@@ -182,18 +182,18 @@ std::string row(std::string_view who, std::string_view search, std::string_view 
 
 // --- Shrinking ---
 
-std::optional<cli::ShrunkRun> shrunk_exposure(const problem::Problem& problem,
-                                              const check::Flaw& flaw,
-                                              const check::Exposure& exposure) {
-  const cli::Cast cast{.flaw = &flaw};
-  return cli::shrunk_run(problem, cast,
-                         {.scenario = std::string(exposure.scenario),
-                          .options = {.seed = exposure.seed},
-                          .property = exposure.property});
+std::optional<story::ShrunkRun> shrunk_exposure(const problem::Problem& problem,
+                                                const check::Flaw& flaw,
+                                                const check::Exposure& exposure) {
+  const problem::ImplementationChoice choice{.flaw = &flaw};
+  return story::shrunk_run(problem, choice,
+                           {.scenario = std::string(exposure.scenario),
+                            .options = {.seed = exposure.seed},
+                            .property = exposure.property});
 }
 
 check::RunResult run_again(const problem::Problem& problem, const check::Exposure& exposure,
-                           const cli::ShrunkRun& shrunk, std::optional<std::string> flaw) {
+                           const story::ShrunkRun& shrunk, std::optional<std::string> flaw) {
   return problem
       .run({.scenario = std::string(exposure.scenario),
             .variant = std::move(flaw),
@@ -206,10 +206,10 @@ check::RunResult run_again(const problem::Problem& problem, const check::Exposur
 
 void check_rubric(const problem::Problem& problem) {
   unsigned points = 0;
-  for (const study::Group& group : groups_of(problem)) {
-    points += study::points_of(group);
+  for (const problem::Group& group : groups_of(problem)) {
+    points += problem::points_of(group);
     CHECK(problem.reading.find(fmt::format("\n## {}", group.section)) != std::string_view::npos);
-    for (const study::Check& check : group.checks) CHECK_FALSE(check.witnesses.empty());
+    for (const problem::Check& check : group.checks) CHECK_FALSE(check.witnesses.empty());
   }
   CHECK(points == 100);
   const Grade grade = grade_of(problem, nullptr);
@@ -220,7 +220,7 @@ void check_rubric(const problem::Problem& problem) {
 void check_matrix(const problem::Problem& problem) {
   check_losers(problem, losers_of(problem));
   check_stories(problem);
-  check_written(fmt::format("tests/{}", problem.name), "matrix", table_of(problem));
+  write_report(problem.name, "matrix", table_of(problem));
 }
 
 void check_searches(const problem::Problem& problem) {
@@ -248,7 +248,7 @@ void check_searches(const problem::Problem& problem) {
     CHECK(timed.explored.outcome.counts.cut_off == 0);
     table += row("the reference", one.name, "nothing", timed);
   }
-  check_written(fmt::format("tests/{}", problem.name), "searches", table, Measured::last_column);
+  write_report(problem.name, "searches", table);
 }
 
 void check_paths(const problem::Problem& problem) {

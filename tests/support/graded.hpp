@@ -7,7 +7,7 @@ namespace dsys {
 
 // 100 points, all asked for in words that the problem has, and all earned by the reference.
 void check_rubric(const problem::Problem& problem);
-// Every flaw loses where tests/<name>/losers.txt says, and its stories name what it breaks.
+// Every flaw loses where tests/grading/<name>/losers.txt says, and its stories name what it breaks.
 void check_matrix(const problem::Problem& problem);
 // Each flaw that a search can reach is found, and the reference holds in each search.
 void check_searches(const problem::Problem& problem);

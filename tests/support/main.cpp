@@ -5,3 +5,4 @@
 
 const char* const dsys::source_folder = DSYS_SOURCE;
 const char* const dsys::program_path = DSYS_PROGRAM;
+const char* const dsys::reports_folder = DSYS_REPORTS;

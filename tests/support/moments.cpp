@@ -1,13 +1,13 @@
 // Which moments the reference meets in the runs of its grade. tests/grading/README.md has the form
-// of moments.txt, and scripts/dev/moments what the words mean.
+// of moments.txt and defines the moments.
 #include "common/formats/statements.hpp"
-#include "common/simulator/script.hpp"
 #include "common/grading/scoring.hpp"
 #include "common/os/text_file.hpp"
+#include "common/simulator/script.hpp"
 #include "common/trace/value_text.hpp"
-#include "tests/support/paths.hpp"
 #include "tests/support/graded.hpp"
-#include "tests/support/written.hpp"
+#include "tests/support/paths.hpp"
+#include "tests/support/report.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -205,8 +205,8 @@ class MomentWatch final : public Observer {
 Met met_in_grade(const problem::Problem& problem, const Told& told) {
   Met met;
   for (const Role& role : told.roles) met[{"role", role.name}];
-  const auto watched = [&](const study::GradedRun& run) -> study::Outcome {
-    if (run.kind == study::RunKind::search) return {};
+  const auto watched = [&](const grading::GradedRun& run) -> grading::Outcome {
+    if (run.kind == grading::RunKind::search) return {};
     const sim::Scenario& scenario = scenario_named(problem, run.scenario);
     MomentWatch watch(scenario.cast(problem.reference, scenario.nodes), problem.patience, told,
                       met);
@@ -214,16 +214,17 @@ Met met_in_grade(const problem::Problem& problem, const Told& told) {
                         problem::properties_named(problem.properties, run.properties),
                         run.options(), {&watch})};
   };
-  CHECK(study::grade(problem.rubric, {.patience = problem.patience, .run = watched}).points == 100);
+  CHECK(grading::grade(problem.rubric, {.patience = problem.patience, .run = watched}).points ==
+        100);
   return met;
 }
 
 }  // namespace
 
 void check_moments(const problem::Problem& problem) {
-  const std::string folder = fmt::format("tests/{}", problem.name);
+  const std::string folder = fmt::format("tests/grading/{}", problem.name);
   const std::string file = fmt::format("{}/{}/moments.txt", source_folder, folder);
-  const auto text = study::text_of_file(file, 1'000'000);
+  const auto text = read_text_file(file, 1'000'000);
   REQUIRE(text.has_value());
   Told told(statements_of(file, *text));
   std::string table = "| what | comes | never comes |\n|---|---|---|\n";
@@ -243,7 +244,7 @@ void check_moments(const problem::Problem& problem) {
   for (const Excuse& one : told.excuses) {
     CHECK_MESSAGE(one.is_needed, file, ":", one.line, ": these moments come; take the line out");
   }
-  check_written(folder, "moments", table);
+  write_report(problem.name, "moments", table);
 }
 
 }  // namespace dsys

@@ -1,10 +1,10 @@
-// Where this clone and its program lie. Only tests/support/main.cpp is compiled with the paths, so that the
-// compiler's cache serves every other file of the tests in any clone.
+// The paths of this clone and its build tree. Only main.cpp is compiled with them.
 #pragma once
 
 namespace dsys {
 
 extern const char* const source_folder;
 extern const char* const program_path;
+extern const char* const reports_folder;
 
 }  // namespace dsys

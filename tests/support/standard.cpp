@@ -1,10 +1,15 @@
 #include "tests/support/standard.hpp"
 
+#include "common/narration/flaw_story.hpp"
+#include "common/problem/scenario_text.hpp"
+#include "common/study/interview/guide.hpp"
+#include "common/study/quiz.hpp"
 #include "common/properties/flaw.hpp"
 #include "common/trace/trace.hpp"
 #include "tests/support/sanitized.hpp"
 
 #include <doctest/doctest.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <fstream>
@@ -105,6 +110,20 @@ void check_every_property_is_broken(const problem::Problem& problem,
   }
 }
 
+void check_texts(const problem::Problem& problem) {
+  for (const auto& one : problem.scenarios) CHECK_NOTHROW(check_written(problem, one));
+  for (const auto& one : problem.explorations) CHECK_NOTHROW(check_written(problem, one));
+  CHECK_NOTHROW(story::check_stories(problem));
+  if (interview::has_guide(problem)) {
+    CHECK_NOTHROW(check_guide(interview::guide_of(problem), problem));
+  }
+  const std::string_view quiz = text_of(problem.files, "harness/quiz.json");
+  if (quiz.empty()) return;  // a new problem has none yet
+  const std::string file = fmt::format("problems/{}/harness/quiz.json", problem.name);
+  CHECK_NOTHROW(study::check_choice_lengths(
+      file, study::read_quiz({.name = file, .text = quiz, .reading = problem.reading})));
+}
+
 void check_replacements(const problem::Problem& problem) {
   std::set<std::string_view> ids;
   for (const check::Flaw& flaw : problem.flaws) {
@@ -116,9 +135,9 @@ void check_replacements(const problem::Problem& problem) {
 
 void check_every_property_is_judged(const problem::Problem& problem) {
   std::set<std::string_view> judged;
-  for (const study::Stage& stage : problem.rubric.stages) {
-    for (const study::Group& group : stage.groups) {
-      for (const study::Check& one : group.checks) {
+  for (const problem::Stage& stage : problem.rubric.stages) {
+    for (const problem::Group& group : stage.groups) {
+      for (const problem::Check& one : group.checks) {
         judged.insert(one.witnesses.begin(), one.witnesses.end());
       }
     }
@@ -138,7 +157,7 @@ void check_every_property_is_judged(const problem::Problem& problem) {
 void check_every_property_has_a_hint(const problem::Problem& problem) {
   std::map<std::string_view, std::string_view> hints;
   std::set<std::string_view> texts;
-  for (const study::Hint& one : problem.rubric.hints) {
+  for (const problem::Hint& one : problem.rubric.hints) {
     CAPTURE(std::string(one.property));
     CHECK(hints.emplace(one.property, one.text).second);
     CHECK(texts.insert(one.text).second);

@@ -41,6 +41,9 @@ void check_other_seeds(const problem::Problem& problem);
 void check_every_property_is_broken(const problem::Problem& problem,
                                     const std::set<std::string>& excepted);
 
+// The problem's scenarios, stories, quiz, and interview parse and refer only to what exists.
+void check_texts(const problem::Problem& problem);
+
 // A copy of the reference with many changes would be no lesson.
 void check_replacements(const problem::Problem& problem);
 

@@ -1,8 +1,8 @@
 #include "common/formats/table/input.hpp"
 
 #include "common/core/error.hpp"
-#include "common/os/input_file.hpp"
 #include "common/core/text.hpp"
+#include "common/os/input_file.hpp"
 
 #include <fmt/format.h>
 
@@ -52,7 +52,7 @@ Input::Input(const std::string& path, std::string_view option)
   fill();
   if (ahead().empty()) refuse("is empty");
   utf16_ = utf16_order(ahead());
-  const auto packing = packing_of(ahead());
+  const auto packing = detect_encoding(ahead());
   if (!packing || utf16_) return;
   if (path.ends_with(".xlsx") || path.ends_with(".ods")) refuse("is a workbook; save it as CSV");
   refuse(fmt::format("is {}; unpack it on the way: {} FILE | dsys ... {}{}-", packing->name,

@@ -3,6 +3,7 @@
 #include "common/core/text.hpp"
 #include "common/formats/json.hpp"
 #include "common/grading/report_formats.hpp"
+#include "common/terminal/text_width.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -127,11 +128,12 @@ std::vector<SharedMistake> mistakes_of(const GradedClass& all) {
 std::string student_column(const GradedClass& all, const std::string& name) {
   std::size_t width = std::string_view("student").size();
   for (const Student& one : all.roster.students) {
-    if (columns_of(one.name) <= name_columns_max) width = std::max(width, columns_of(one.name));
+    if (screen::columns_of(one.name) <= name_columns_max)
+      width = std::max(width, screen::columns_of(one.name));
   }
   // A longer one has a line of its own.
-  if (columns_of(name) > width) return name + '\n' + std::string(width, ' ');
-  return name + std::string(width - columns_of(name), ' ');
+  if (screen::columns_of(name) > width) return name + '\n' + std::string(width, ' ');
+  return name + std::string(width - screen::columns_of(name), ' ');
 }
 
 std::string some_of(const std::vector<std::string>& names) {
@@ -263,9 +265,9 @@ void print_student(const GradedClass& all, std::size_t student, screen::Terminal
                   all.has_stages ? number("stage_reached") : "-");
   const std::string loss = first_loss_of(mark);
   if (loss.empty()) return terminal.line(label);
-  const std::size_t room = std::max(terminal.width(), 60U) - columns_of(label) - 2;
-  terminal.line(fmt::format("{}  {}", label,
-                            columns_of(loss) <= room ? loss : printable_line(loss, room - 3)));
+  const std::size_t room = std::max(terminal.width(), 60U) - screen::columns_of(label) - 2;
+  terminal.line(fmt::format(
+      "{}  {}", label, screen::columns_of(loss) <= room ? loss : printable_line(loss, room - 3)));
 }
 
 void print_class_summary(const GradedClass& all, screen::Terminal& terminal) {

@@ -2,6 +2,8 @@
 
 #include "common/core/text.hpp"
 #include "common/history/report/wording.hpp"
+#include "common/terminal/text_width.hpp"
+#include "common/terminal/wrapping.hpp"
 
 #include <fmt/format.h>
 
@@ -159,7 +161,7 @@ class HistoryDrawing::Picture {
       return (place == 0 ? "" : fmt::format("{}. ", place)) + bar->name + part(" ", bar->given) +
              part(" (key ", bar->key, ")") + part(" -> ", bar->answer);
     }
-    double room() const { return static_cast<double>(columns_of(label()) + 2) * letter; }
+    double room() const { return static_cast<double>(screen::columns_of(label()) + 2) * letter; }
   };
 
   std::string where(const Placed& one) const {
@@ -209,7 +211,7 @@ void HistoryDrawing::Picture::place_in_rows() {
   for (auto& [process, top] : rows_) {
     top = height_;
     height_ += row_height;
-    const auto letters = static_cast<double>(columns_of("process " + who(process)));
+    const auto letters = static_cast<double>(screen::columns_of("process " + who(process)));
     first_ = std::max(first_, margin + letters * letter);
   }
   for (Placed& one : bars_) one.top = rows_[one.bar->process];
@@ -300,7 +302,7 @@ std::string HistoryDrawing::Picture::svg(std::span<const std::string> sentences)
   double y = height_ + line_height;
   const auto columns = static_cast<std::size_t>((width_min - 2 * margin) / letter);
   for (const std::string& sentence : sentences) {
-    for (const std::string& line : lines_within(sentence, columns)) {
+    for (const std::string& line : screen::lines_within(sentence, columns)) {
       text += fmt::format("<text x=\"{:.0f}\" y=\"{:.0f}\">{}</text>\n", margin, y, xml_text(line));
       y += line_height;
     }

@@ -1,7 +1,7 @@
 #include "common/study/interview/anki_cards.hpp"
 
-#include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/statements.hpp"
 #include "common/study/quiz.hpp"
 #include "common/terminal/markdown_sections.hpp"
 
@@ -111,7 +111,7 @@ std::vector<FlashCard> cards_of(const Problem& problem) {
       cards.push_back(quiz_card(problem, question));
     }
   }
-  for (const study::Section& section : study::sections_of(problem.reading)) {
+  for (const screen::Section& section : screen::sections_of(problem.reading)) {
     if (section.head == "Follow-ups") add_follow_ups(cards, problem, section.text);
   }
   if (has_guide(problem)) {

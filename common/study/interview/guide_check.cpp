@@ -1,9 +1,10 @@
 // What the build asks of an interview.txt beyond its form.
 #include "common/core/error.hpp"
-#include "common/formats/statements.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/statements.hpp"
 #include "common/study/interview/guide.hpp"
 #include "common/study/interview/puzzle.hpp"
+#include "common/terminal/text_width.hpp"
 
 #include <fmt/format.h>
 
@@ -64,9 +65,9 @@ struct GuideCheck {
 
   void length(std::size_t line, std::string_view what, std::string_view text,
               std::size_t most) const {
-    if (columns_of(text) > most) {
+    if (screen::columns_of(text) > most) {
       guide.refuse(line, fmt::format("its {} has {} characters; {} is the most", what,
-                                     columns_of(text), most));
+                                     screen::columns_of(text), most));
     }
     commands(line, text);
   }

@@ -113,7 +113,7 @@ class Run {
     }
     Field field(simulation_, result_.bounds);
     std::atomic<std::size_t> done = 0;
-    share_out(0, field.size(), simulation_.jobs, [&](std::size_t i) {
+    parallel_for(0, field.size(), simulation_.jobs, [&](std::size_t i) {
       for (const Requests& piece : memory_.pieces()) {
         field[i].take(piece);
         report(fmt::format("{}% of {} requests through {} caches",
@@ -148,7 +148,7 @@ class Run {
     bool goes_on = reader.read(now);
     while (goes_on) {
       note(now);
-      share_out(0, field.size() + 1, simulation_.jobs, [&](std::size_t i) {
+      parallel_for(0, field.size() + 1, simulation_.jobs, [&](std::size_t i) {
         if (i == 0) {
           goes_on = reader.read(next);
         } else {
@@ -210,7 +210,7 @@ class Run {
     report("looking ahead, for the optimum");
     const Future future(memory_.pieces(), result_.bounds.front().expires);
     result_.keys = future.keys();
-    share_out(0, result_.bounds.size(), simulation_.jobs, [&](std::size_t i) {
+    parallel_for(0, result_.bounds.size(), simulation_.jobs, [&](std::size_t i) {
       if (result_.bounds[i].measure == Measure::entries) {
         report(fmt::format("the optimum, size {} of {}", i + 1, result_.bounds.size()));
         result_.optimum[i] = optimum_of(memory_.pieces(), future, result_.bounds[i].capacity);

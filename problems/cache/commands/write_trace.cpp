@@ -10,7 +10,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <iterator>
 #include <limits>
 #include <string>
 #include <string_view>
@@ -43,7 +42,7 @@ void write_trace(const OwnValues& values, bool json, screen::Terminal& terminal)
   const auto trace = kind.make(wish);
   std::string lines;
   for (std::uint64_t i = 0; i < wish.requests; ++i) {
-    fmt::format_to(std::back_inserter(lines), "{}", trace->next());
+    lines += fmt::format_int(trace->next()).c_str();
     if (lines.size() < enough && i + 1 < wish.requests) {
       lines += '\n';
       continue;

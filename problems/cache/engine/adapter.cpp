@@ -1,5 +1,6 @@
 #include "problems/cache/engine/adapter.hpp"
 
+#include "common/os/external_error.hpp"
 #include "problems/cache/node.hpp"
 
 #include <fmt/format.h>
@@ -113,7 +114,7 @@ void RedisSeat::tell_hits(SeatContext& context) {
 }
 
 void RedisSeat::give_up(std::string_view trouble) const {
-  throw net::Failure(fmt::format("the Redis at {} {}", server_.address(), trouble));
+  throw ExternalError(fmt::format("the Redis at {} {}", server_.address(), trouble));
 }
 
 }  // namespace dsys::cache

@@ -1,7 +1,8 @@
 #include "problems/cache/engine/engine.hpp"
 
-#include "problems/cache/engine/scenarios.hpp"
+#include "common/os/external_error.hpp"
 #include "problems/cache/engine/adapter.hpp"
+#include "problems/cache/engine/scenarios.hpp"
 
 #include <fmt/format.h>
 
@@ -79,7 +80,7 @@ class CacheVenue final : public live::Venue {
       if (const auto trouble = server.tidy_up()) troubles[server.address()] = *trouble;
     }
     if (troubles.empty()) return;
-    throw net::Failure(
+    throw ExternalError(
         fmt::format("the Redis at {} {}; keys {}:* that may be left there expire within an hour",
                     troubles.begin()->first, troubles.begin()->second, setting_.prefix));
   }

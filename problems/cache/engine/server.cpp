@@ -1,6 +1,7 @@
 #include "problems/cache/engine/server.hpp"
 
 #include "common/core/text.hpp"
+#include "common/os/external_error.hpp"
 
 #include <fmt/format.h>
 
@@ -48,7 +49,7 @@ void RedisServer::open() {
   if (is_own()) {
     site_.wait_until_ready(serves);
   } else if (!serves()) {
-    throw net::Failure(
+    throw ExternalError(
         fmt::format("--endpoints: {} {}; name a Redis without TLS and password, or let --engine "
                     "redis start one",
                     address(), reply.trouble));

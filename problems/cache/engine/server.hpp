@@ -20,7 +20,7 @@ class RedisServer {
   // Of several endpoints the first cache gets the first, and so on in turn.
   RedisServer(net::Site& site, const live::Setting& setting, NodeId seat);
 
-  // Waits until it serves. Throws net::Failure.
+  // Waits until it serves. Throws ExternalError.
   void open();
 
   bool is_own() const { return setting_.is_own(); }

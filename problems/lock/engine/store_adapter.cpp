@@ -1,6 +1,7 @@
 #include "problems/lock/engine/store_adapter.hpp"
 
 #include "common/formats/json.hpp"
+#include "common/os/external_error.hpp"
 #include "problems/lock/engine/gateway.hpp"
 
 #include <string>
@@ -99,7 +100,8 @@ void StoreSeat::hear_changes(Time now) {
   changes_->take([&](const Datum& said) {
     const WatchResponse news = watch_response_in(etcd_.space(), said);
     if (news.canceled)
-      throw net::Failure("etcd was compacted before the judges had seen its changes; run it again");
+      throw ExternalError(
+          "etcd was compacted before the judges had seen its changes; run it again");
     for (const WatchEvent& change : news.events) witness_.see(change);
   });
   if (changes_->is_over()) changes_.reset();

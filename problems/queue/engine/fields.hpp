@@ -4,6 +4,7 @@
 #pragma once
 
 #include "common/net/bytes.hpp"
+#include "common/os/external_error.hpp"
 
 #include <algorithm>
 #include <concepts>
@@ -44,7 +45,7 @@ struct Out {
   Out& record_text(std::string_view value) { return varint(value.size() * 2).raw(value); }
 };
 
-// All throw net::Failure if there is too little. Null is read as empty.
+// All throw ExternalError if there is too little. Null is read as empty.
 struct In {
   std::string_view rest;
 
@@ -60,7 +61,7 @@ struct In {
       value |= std::uint64_t{byte % varint_goes_on} << shift;
       if (byte < varint_goes_on) return value;
     }
-    throw net::Failure("Kafka's answer has a number without an end");
+    throw ExternalError("Kafka's answer has a number without an end");
   }
   std::size_t count() { return static_cast<std::size_t>(std::max(int32(), 0)); }
   std::string_view text() { return raw(static_cast<std::size_t>(std::max<int>(int16(), 0))); }

@@ -47,7 +47,7 @@ bool fits(const QueueProtocol::Message& message);
 template <typename Answer>
 struct Call {
   std::string request;  // a whole frame
-  // Takes the content of the answer's frame; throws net::Failure if that is too short.
+  // Takes the content of the answer's frame; throws ExternalError if that is too short.
   Answer (*read)(std::string_view answer) = nullptr;
 };
 

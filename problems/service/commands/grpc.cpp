@@ -2,6 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/os/os.hpp"
+#include "common/os/process.hpp"
 
 #include <fmt/format.h>
 
@@ -9,8 +10,6 @@
 #include <cstring>
 #include <string>
 #include <vector>
-
-#include <unistd.h>
 
 namespace dsys::service {
 namespace {
@@ -29,9 +28,8 @@ void run_grpc_program(const problem::OwnValues& values, bool json, screen::Termi
     if (!given.empty()) words.insert(words.end(), {"--" + name, given.back()});
   }
   if (json) words.emplace_back("--json");
-  std::vector<char*> arguments(words.size() + 1);
-  for (std::size_t i = 0; i < words.size(); ++i) arguments[i] = words[i].data();
-  execv(arguments[0], arguments.data());
+  const ExecStrings arguments(words);
+  exec_file(arguments.data());
   throw UsageError(fmt::format(
       "grpc: cannot run dsys-grpc ({}); `scripts/dsys service grpc` in the sources builds it",
       errno == ENOENT ? "it is not beside dsys" : std::strerror(errno)));

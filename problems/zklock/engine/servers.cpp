@@ -1,5 +1,6 @@
 #include "problems/zklock/engine/servers.hpp"
 
+#include "common/os/external_error.hpp"
 #include "problems/zklock/rules.hpp"
 
 #include <fmt/format.h>
@@ -117,7 +118,7 @@ Servers::Servers(net::Site& site, const live::Setting& setting, const LockConfig
 }
 
 void Servers::add_server(NodeId seat, const LockConfig& config, std::string_view peers) {
-  const net::Folder& folder = site_.folder();
+  const TemporaryFolder& folder = site_.folder();
   folder.write(fmt::format("{}/myid", seat),
                std::to_string(setting_.members + 1 - node_number(seat)));
   const std::string settings =
@@ -162,7 +163,7 @@ void Servers::open() {
   }
   const std::string trouble = tenancy_.tickets.empty() ? "does not answer as ZooKeeper does"
                                                        : "does not create " + tenancy_.root;
-  throw net::Failure(
+  throw ExternalError(
       fmt::format("--endpoints: {} {}; name the client port of a ZooKeeper without TLS and ACLs, "
                   "or let --engine zookeeper start one",
                   members_.back().address.text, trouble));
@@ -205,7 +206,7 @@ void Servers::look(LockContext& context) {
     for (Member& one : members_) probe(one);
     const auto is_there = [](const Member& one) { return one.silences < silences_max; };
     if (std::any_of(members_.begin(), members_.end(), is_there)) return;
-    throw net::Failure(
+    throw ExternalError(
         fmt::format("the ZooKeeper at {} has stopped answering", members_[0].address.text));
   }
   if (members_.size() == 1) return;
@@ -236,7 +237,7 @@ void Servers::tidy_up() {
   for (const Member& one : members_) {
     if (move_out(one.address)) return;
   }
-  throw net::Failure(fmt::format(
+  throw ExternalError(fmt::format(
       "the ZooKeeper at {} does not answer; what may be left there goes by `zkCli.sh deleteall {}`",
       members_.back().address.text, tenancy_.root));
 }

@@ -29,7 +29,7 @@ class Servers {
   Tenancy& tenancy() { return tenancy_; }
   std::unique_ptr<net::Stream> connect(NodeId seat);
 
-  // Notes it if this seat's server has become the leader. Throws net::Failure if the user's
+  // Notes it if this seat's server has become the leader. Throws ExternalError if the user's
   // servers have all gone.
   void look(LockContext& context);
 

@@ -1,6 +1,7 @@
 #include "problems/zklock/engine/wire.hpp"
 
 #include "common/net/bytes.hpp"
+#include "common/os/external_error.hpp"
 #include "problems/zklock/environment/tree.hpp"
 
 #include <algorithm>
@@ -164,7 +165,7 @@ struct JuteReader {
   WatchedEvent event() {
     const std::int32_t type = int32() - 1;
     if (type < 0 || type > static_cast<std::int32_t>(WatchEventType::node_children_changed)) {
-      throw net::Failure("ZooKeeper tells of a kind of event that nobody has asked for");
+      throw ExternalError("ZooKeeper tells of a kind of event that nobody has asked for");
     }
     int32();  // the state of the connection
     return {static_cast<WatchEventType>(type), path(), zxid};
@@ -280,7 +281,7 @@ std::optional<Exchange> Wire::take(std::string& received) {
   }
   const auto asked =
       std::find_if(asked_.begin(), asked_.end(), [&](const Asked& one) { return one.xid == xid; });
-  if (asked == asked_.end()) throw net::Failure("ZooKeeper answers what nobody has asked");
+  if (asked == asked_.end()) throw ExternalError("ZooKeeper answers what nobody has asked");
   Exchange exchange{asked->request, ConnectionClosed{call_of(asked->request)}};
   asked_.erase(asked);
   if (!error) return exchange;

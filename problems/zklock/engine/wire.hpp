@@ -51,7 +51,7 @@ class Wire {
   std::string open(const ConnectRequest& request);
   std::string ask(const LockProtocol::Message& request);
 
-  // Takes the first frame, if that has come wholly. Throws net::Failure if it is not ZooKeeper's.
+  // Takes the first frame, if that has come wholly. Throws ExternalError if it is not ZooKeeper's.
   std::optional<Exchange> take(std::string& received);
 
   std::size_t unanswered() const { return asked_.size(); }

@@ -4,6 +4,7 @@
 #include "common/formats/json.hpp"
 #include "common/study/interview/guide.hpp"
 #include "common/study/interview/puzzle.hpp"
+#include "common/terminal/text_width.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
@@ -405,7 +406,7 @@ TEST_CASE("interview: all fits 60 columns, with each command on one line") {
       std::istringstream lines(ran.out);
       for (std::string line; std::getline(lines, line);) {
         CAPTURE(line);
-        CHECK(columns_of(line) <= 60);
+        CHECK(screen::columns_of(line) <= 60);
         if (has(line, "`dsys")) CHECK(line.find('`', line.rfind("`dsys") + 1) != std::string::npos);
       }
     }

@@ -67,10 +67,10 @@ TEST_CASE("a compiler may remove its temporary files when the grade is ended") {
 
 TEST_CASE("what editors leave beside the sources starts no grade") {
   for (const char* name : {"#node.py#", ".#node.py", "node.py~", "4913", "node.py___jb_tmp___"}) {
-    CHECK(cli::is_by_product(name));
+    CHECK(starter_kits::is_by_product(name));
   }
   for (const char* name : {"node.py", "dsys.json", "C#", "tmp.go"})
-    CHECK_FALSE(cli::is_by_product(name));
+    CHECK_FALSE(starter_kits::is_by_product(name));
 }
 
 }  // namespace dsys

@@ -1,10 +1,11 @@
-#include "common/problem/scenario_file.hpp"
+#include "apps/dsys/scenario_file.hpp"
 #include "apps/dsys/problems.hpp"
 #include "common/core/text.hpp"
 #include "common/formats/json.hpp"
 #include "common/grading/grade.hpp"
 #include "common/problem/rubric_text.hpp"
 #include "common/problem/scenario_text.hpp"
+#include "common/terminal/text_width.hpp"
 #include "problems/cap/harness/parts.hpp"
 #include "tests/support/program.hpp"
 #include "tests/support/saved_file.hpp"
@@ -40,7 +41,7 @@ constexpr const char* stale_read =
 TEST_CASE("the help on scenarios fits a screen, and its example runs and is answered") {
   const std::string help = run_dsys("help scenarios").out;
   CHECK(std::count(help.begin(), help.end(), '\n') < 24);
-  for (const auto line : pieces_between(help, '\n')) CHECK(columns_of(line) <= 80);
+  for (const auto line : pieces_between(help, '\n')) CHECK(screen::columns_of(line) <= 80);
   const Ran ran = with_day(
       "", "dsys help scenarios | sed -n '/^  scenario/,/^$/p' >day.txt && dsys raft demo day.txt");
   CHECK(ran.status == 0);
@@ -134,19 +135,21 @@ TEST_CASE("a wrong line of a scenario is told by its number, with what would be 
 TEST_CASE("a scenario's file adds a stage to a grade, which a wrong program and an idle one lose") {
   const SavedFile file(stale_read);
   const problem::Problem whole = cli::with_own_stage(cap::problem(), {file.path()});
-  CHECK(study::points_of(whole.rubric) == 107);
-  const study::Rubric last{.stages = {whole.rubric.stages.back()}, .hints = whole.rubric.hints};
+  CHECK(problem::points_of(whole.rubric) == 107);
+  const problem::Rubric last{.stages = {whole.rubric.stages.back()}, .hints = whole.rubric.hints};
   const auto grade_of = [&](std::string_view word) {
-    const cli::Cast cast = cli::implementation_named(whole, word);
-    return study::grade(last, {.run = [&](const study::GradedRun& run) {
-                          return cli::outcome_of(whole, cast, run);
-                        }});
+    const problem::ImplementationChoice choice = problem::implementation_named(whole, word);
+    return grading::grade(last, {.run = [&](const grading::GradedRun& run) {
+                            return grading::outcome_of(whole, choice, run);
+                          }});
   };
   CHECK(grade_of("reference").points == 7);
-  const study::GroupResult wrong = grade_of("flaw:no-writeback").groups.at(0);
-  CHECK(std::string(study::hint_of(last, *wrong.group, wrong.losses.at(0))) == "Who else has it?");
-  const study::Grade idle = grade_of(R"(exec:while read -r line; do echo '{"effects":[]}'; done)");
-  CHECK(idle.groups.at(0).losses.at(0).kind == study::Loss::Kind::not_seen);
+  const grading::GroupResult wrong = grade_of("flaw:no-writeback").groups.at(0);
+  CHECK(std::string(grading::hint_of(last, *wrong.group, wrong.losses.at(0))) ==
+        "Who else has it?");
+  const grading::Grade idle =
+      grade_of(R"(exec:while read -r line; do echo '{"effects":[]}'; done)");
+  CHECK(idle.groups.at(0).losses.at(0).kind == grading::Loss::Kind::not_seen);
 }
 
 TEST_CASE("a scenario that the reference fails, or that idle nodes pass, is not graded") {

@@ -33,7 +33,7 @@ TEST_CASE("every handler of every kit is found, in the kit and in each solution"
     if (planned.problem == nullptr) continue;
     const std::string name(planned.name);
     for (const auto& folder : std::filesystem::directory_iterator(
-             source_folder + std::string("/tests/") + name + "/solutions")) {
+             source_folder + std::string("/problems/") + name + "/solutions")) {
       const std::string language = folder.path().filename().string();
       CAPTURE(name);
       CAPTURE(language);
@@ -86,15 +86,15 @@ TEST_CASE("the whole solution is its file, and what is not there is refused") {
 }
 
 TEST_CASE("a function ends where its language ends it, whatever its texts and comments hold") {
-  const auto cpp = cli::functions_in(
+  const auto cpp = starter_kits::functions_in(
       "void handle(C& c, const Ping& m);\n// Why {\nvoid N::handle(C& c,\n    Ping const& m) {\n"
       "  say(\"}\", '}', 1'000);  // }\n}\nint after() { return 0; }\nint cut() {\n",
       "cpp");
   REQUIRE(cpp.size() == 2);
-  CHECK(cpp[0].key == cli::function_key("on_Ping"));
+  CHECK(cpp[0].key == starter_kits::function_key("on_Ping"));
   CHECK(cpp[0].lines.size() == 5);
   CHECK(cpp[0].calls.contains("say"));
-  const auto python = cli::functions_in(
+  const auto python = starter_kits::functions_in(
       "class A:\r\n\tdef f(\r\n\t\tself,\r\n\t):\r\n\t\t'''\r\ndef "
       "g():\r\n\t\t'''\r\n\r\n\t\th()\r\n\r\nx = 1",
       "python");

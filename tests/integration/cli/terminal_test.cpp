@@ -1,7 +1,8 @@
 // On a screen of a given size: where lines break, what is paged, lanes and colours.
 #include "apps/dsys/problems.hpp"
 #include "common/core/text.hpp"
-#include "common/terminal/folding.hpp"
+#include "common/terminal/text_width.hpp"
+#include "common/terminal/wrapping.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
@@ -46,7 +47,7 @@ void check_fits(const Screen& screen, const std::string& words, int status) {
   for (const std::string& row : rows_in(ran.out)) {
     CAPTURE(row);
     // A bar of progress is wiped out.
-    CHECK((columns_of(row) <= screen.columns || has(row, "\033[K")));
+    CHECK((screen::columns_of(row) <= screen.columns || has(row, "\033[K")));
   }
 }
 
@@ -73,7 +74,7 @@ TEST_CASE("screen: every help fits 80 columns") {
           "help faults", "help scenarios", "help cast"}) {
       helps.push_back(fmt::format("{} {}", one.name, words));
     }
-    for (const cli::OwnVerb& verb : one.problem().own_verbs) {
+    for (const problem::OwnVerb& verb : one.problem().own_verbs) {
       helps.push_back(fmt::format("{} {} --help", one.name, verb.name));
     }
   }
@@ -87,7 +88,7 @@ TEST_CASE("screen: an error breaks between words, and is one line in a pipe") {
     const std::vector<std::string> piped = rows_in(run_dsys(words).err);
     REQUIRE(piped.size() == 1);
     CHECK(piped[0].size() > 80);
-    CHECK(rows_in(on({}, words).out) == lines_within(piped[0], 80));
+    CHECK(rows_in(on({}, words).out) == screen::lines_within(piped[0], 80));
   }
 }
 

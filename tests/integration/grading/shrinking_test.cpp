@@ -1,6 +1,6 @@
 // What known flaws are shrunk to, and how it is told.
-#include "common/fault_injection/shrunk_run.hpp"
 #include "common/formats/json.hpp"
+#include "common/narration/shrunk_run.hpp"
 #include "tests/integration/grading/problem_named.hpp"
 #include "tests/support/program.hpp"
 
@@ -15,14 +15,14 @@
 namespace dsys {
 namespace {
 
-std::optional<cli::ShrunkRun> shrunk_exposure(const problem::Problem& problem,
-                                              const check::Flaw& flaw,
-                                              const check::Exposure& exposure) {
-  const cli::Cast cast{.flaw = &flaw};
-  return cli::shrunk_run(problem, cast,
-                         {.scenario = std::string(exposure.scenario),
-                          .options = {.seed = exposure.seed},
-                          .property = exposure.property});
+std::optional<story::ShrunkRun> shrunk_exposure(const problem::Problem& problem,
+                                                const check::Flaw& flaw,
+                                                const check::Exposure& exposure) {
+  const problem::ImplementationChoice choice{.flaw = &flaw};
+  return story::shrunk_run(problem, choice,
+                           {.scenario = std::string(exposure.scenario),
+                            .options = {.seed = exposure.seed},
+                            .property = exposure.property});
 }
 
 struct Pinned {
@@ -46,7 +46,7 @@ TEST_CASE("known flaws are shrunk to so many nodes, clients, faults and events")
     const auto shrunk = shrunk_exposure(raft, flaw, flaw.exposures.front());
     CAPTURE(std::string(pinned.flaw));
     REQUIRE(shrunk.has_value());
-    CAPTURE(cli::shrunk_sentence(raft, *shrunk));
+    CAPTURE(story::shrunk_sentence(raft, *shrunk));
     CHECK(shrunk->after.nodes == pinned.nodes);
     CHECK(shrunk->after.others == pinned.others);
     CHECK(shrunk->after.faults == pinned.faults);

@@ -342,7 +342,7 @@ TEST_CASE("CP-L1 takes an error for no answer, and sees none at all") {
 
 TEST_CASE("CP-L3 lets the smaller side refuse without asking, until the network heals") {
   problem::RunRequest request{.scenario = "proof", .properties = {"CP-L3"}};
-  cli::implementation_named(problem(), "flaw:stays-closed").play_in(request);
+  problem::implementation_named(problem(), "flaw:stays-closed").play_in(request);
   const check::Verdict verdict = problem().run(request).result.verdicts.at(0);
   CHECK(verdict.is_broken());
   constexpr Time healed = 3500ms;

@@ -1,6 +1,7 @@
 // Kafka's wire, without a server. The answers here are those of a Kafka 4.1.1, and the requests are
 // ones that it took.
 #include "common/net/bytes.hpp"
+#include "common/os/external_error.hpp"
 #include "problems/queue/engine/fields.hpp"
 #include "problems/queue/engine/wire.hpp"
 
@@ -41,7 +42,7 @@ Answer heard(const wire::Call<Answer>& call, std::string_view digits) {
     received += byte;
   }
   const std::string content = net::take_frame(received).value();
-  CHECK_THROWS_AS(call.read(content.substr(0, content.size() / 2)), net::Failure);
+  CHECK_THROWS_AS(call.read(content.substr(0, content.size() / 2)), ExternalError);
   return call.read(content);
 }
 
@@ -168,7 +169,7 @@ TEST_CASE("Kafka has an offset only for a partition of which one was committed")
 TEST_CASE("a varint has seven bits a byte, the lowest first, and an end") {
   CHECK(wire::Out{}.varint(300).bytes == from_hex("ac02"));
   CHECK(wire::In{from_hex("ac02")}.varint() == 300);
-  CHECK_THROWS_AS(wire::In{from_hex("ffffffffffffffffffff01")}.varint(), net::Failure);
+  CHECK_THROWS_AS(wire::In{from_hex("ffffffffffffffffffff01")}.varint(), ExternalError);
 }
 
 TEST_CASE("a number that is too wide for Kafka is not cut down to another") {

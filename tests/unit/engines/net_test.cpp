@@ -5,6 +5,7 @@
 #include "common/net/bytes.hpp"
 #include "common/net/http_client.hpp"
 #include "common/net/run_resources.hpp"
+#include "common/os/external_error.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,6 @@
 // The wire against bytes that ZooKeeper 3.8.0 took and sent, and what is made of its answers.
 #include "common/net/bytes.hpp"
+#include "common/os/external_error.hpp"
 #include "problems/zklock/engine/allowances.hpp"
 #include "problems/zklock/engine/witness.hpp"
 #include "tests/support/checker_fixture.hpp"
@@ -88,9 +89,9 @@ TEST_CASE_FIXTURE(OnTheWire, "a frame that is too short, or answers nothing, is 
     Wire fresh(tenancy, n1);
     fresh.ask(GetChildrenRequest{2, "/"});
     std::string received = net::framed(content.substr(0, size));
-    CHECK_THROWS_AS(fresh.take(received), net::Failure);
+    CHECK_THROWS_AS(fresh.take(received), ExternalError);
   }
-  CHECK_THROWS_AS(hears(listing_frame), net::Failure);
+  CHECK_THROWS_AS(hears(listing_frame), ExternalError);
 }
 
 // n1 has asked for a znode, and its answer is lost; n2 looks.

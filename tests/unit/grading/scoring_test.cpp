@@ -13,8 +13,11 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::study {
+namespace dsys::grading {
 namespace {
+
+using problem::Rubric;
+using problem::seeds_of_grading;
 
 using check::Mishap;
 using check::PropertyKind;
@@ -233,4 +236,4 @@ TEST_CASE("a program that hangs in one scenario is run in the others") {
   CHECK(stuck.runs == 1 + seeds_of_grading + 3);
 }
 
-}  // namespace dsys::study
+}  // namespace dsys::grading

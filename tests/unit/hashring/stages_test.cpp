@@ -2,8 +2,8 @@
 #include "problems/hashring/harness/parts.hpp"
 
 #include "common/grading/scoring.hpp"
-#include "tests/support/standard.hpp"
 #include "tests/support/sanitized.hpp"
+#include "tests/support/standard.hpp"
 
 #include <string>
 #include <variant>
@@ -47,28 +47,28 @@ struct CutToStage {
 };
 
 template <unsigned stage>
-study::Grade grade_of_stage() {
+grading::Grade grade_of_stage() {
   const auto cut = implementation<Setup>([](NodeId self, const Setup& setup) {
     return behind<RingProtocol, CutToStage<stage>>(problem().reference(self, setup));
   });
-  return study::grade(
+  return grading::grade(
       problem().rubric,
-      {.jobs = 2, .patience = {.long_time = 500ms}, .run = [&](const study::GradedRun& run) {
-         return study::Outcome{.result = problem().run(
-                                   scenario_named(problem(), run.scenario), cut,
-                                   problem::properties_named(problem().properties, run.properties),
-                                   run.options())};
+      {.jobs = 2, .patience = {.long_time = 500ms}, .run = [&](const grading::GradedRun& run) {
+         return grading::Outcome{
+             .result = problem().run(
+                 scenario_named(problem(), run.scenario), cut,
+                 problem::properties_named(problem().properties, run.properties), run.options())};
        }});
 }
 
 template <unsigned stage>
 void check_stage() {
   CAPTURE(stage);
-  const study::Grade grade = grade_of_stage<stage>();
+  const grading::Grade grade = grade_of_stage<stage>();
   CHECK(grade.stage_reached == stage);
-  for (const study::GroupResult& one : grade.groups) {
+  for (const grading::GroupResult& one : grade.groups) {
     CAPTURE(std::string(one.group->id));
-    for (const study::Loss& loss : one.losses) {
+    for (const grading::Loss& loss : one.losses) {
       CAPTURE(std::string(loss.scenario));
       CAPTURE(std::string(loss.verdict.text.id));
       CHECK(one.stage > stage);

@@ -176,17 +176,17 @@ TEST_CASE("a program that hangs costs its points, and the time of one run of eac
                      .role = "server",
                      .limits = {.answer_time = 50ms}});
   const auto graded = [&](const auto& program) {
-    return study::grade(raft::problem().rubric,
-                        {.stage = 2, .run = [&](const study::GradedRun& run) {
-                           return cli::outcome_of(raft::problem(), {.program = program}, run);
-                         }});
+    return grading::grade(raft::problem().rubric,
+                          {.stage = 2, .run = [&](const grading::GradedRun& run) {
+                             return grading::outcome_of(raft::problem(), {.program = program}, run);
+                           }});
   };
-  const study::Grade idle = graded(player);
+  const grading::Grade idle = graded(player);
   CHECK(idle.points == 0);
-  const study::Grade stuck = graded(hanging);
+  const grading::Grade stuck = graded(hanging);
   CHECK(stuck.points == 0);
   std::set<std::string_view> scenarios;
-  for (const study::Cost& cost : stuck.costs) scenarios.insert(cost.scenario);
+  for (const grading::Cost& cost : stuck.costs) scenarios.insert(cost.scenario);
   CHECK(stuck.runs == scenarios.size());
 }
 

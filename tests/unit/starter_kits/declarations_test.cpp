@@ -12,17 +12,18 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::bridge {
+namespace dsys::starter_kits {
 
 extern const std::span<const EmbeddedFile> embedded_files;
 
-}  // namespace dsys::bridge
+}  // namespace dsys::starter_kits
 
 namespace dsys {
 namespace {
 
 std::string template_of(const std::string& language) {
-  return std::string(text_of(bridge::embedded_files, "kits/" + language + "/messages.template"));
+  return std::string(
+      text_of(starter_kits::embedded_files, "starter_kits/" + language + "/messages.template"));
 }
 
 std::vector<bridge::TypeGroup> awkward_protocol() {
@@ -50,7 +51,7 @@ bool has_text(const std::string& text, std::string_view part) {
 TEST_CASE("a name that a language keeps for itself gets an underscore, and only there") {
   const problem::Problem problem{.name = "awkward", .role = "node", .protocol = awkward_protocol};
   const auto declared = [&](const std::string& language) {
-    return cli::declare_types(problem, template_of(language)).text;
+    return starter_kits::declare_types(problem, template_of(language)).text;
   };
   CHECK(has_text(declared("python"), "    from_: str = \"n1\"\n    default: str = \"\"\n"));
   CHECK(has_text(declared("java"),
@@ -68,16 +69,16 @@ TEST_CASE("a template's sections, columns and folded lines") {
       {"name", "outer"},
       {"empty", Json::array()},
       {"list", Json::array({{{"name", "a"}, {"more", true}}, {{"name", "bcd"}, {"more", false}}})}};
-  CHECK(cli::fill_template("{{#list}}\n{{name}}{{|}}= {{#more}}more{{/more}}\n{{/list}}\n",
-                           values) == "a   = more\nbcd = \n");
-  CHECK(cli::fill_template("{{^empty}}{{name}} has none{{/empty}}{{#empty}}no{{/empty}}\n",
-                           values) == "outer has none\n");
+  CHECK(starter_kits::fill_template("{{#list}}\n{{name}}{{|}}= {{#more}}more{{/more}}\n{{/list}}\n",
+                                    values) == "a   = more\nbcd = \n");
+  CHECK(starter_kits::fill_template("{{^empty}}{{name}} has none{{/empty}}{{#empty}}no{{/empty}}\n",
+                                    values) == "outer has none\n");
   const std::string word(60, 'x');
-  CHECK(cli::fill_template("f({{#list}}" + word + "{{#more}}{{,}}{{/more}}{{/list}});\n", values) ==
-        "f(" + word + ",\n  " + word + ");\n");
-  CHECK(cli::fill_template("  # {{~}}" + word + " and " + word + "\n", values) ==
+  CHECK(starter_kits::fill_template("f({{#list}}" + word + "{{#more}}{{,}}{{/more}}{{/list}});\n",
+                                    values) == "f(" + word + ",\n  " + word + ");\n");
+  CHECK(starter_kits::fill_template("  # {{~}}" + word + " and " + word + "\n", values) ==
         "  # " + word + " and\n  # " + word + "\n");
-  CHECK(cli::fill_template("{{{name}}}\n", values) == "{outer}\n");
+  CHECK(starter_kits::fill_template("{{{name}}}\n", values) == "{outer}\n");
 }
 
 }  // namespace dsys

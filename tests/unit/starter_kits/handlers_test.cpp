@@ -18,7 +18,7 @@ std::string mistake_in_handlers(const std::string& text) {
       {"timers", {{"Wakeup", {}}}},
       {"records", {{"Seen", {}}}}};
   try {
-    cli::read_handlers(text, protocol, {"go", "python"});
+    starter_kits::read_handlers(text, protocol, {"go", "python"});
   } catch (const UsageError& error) {
     return error.what();
   }

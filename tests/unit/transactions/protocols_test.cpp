@@ -5,7 +5,6 @@
 #include "common/terminal/terminal.hpp"
 #include "problems/transactions/commands/commands.hpp"
 #include "problems/transactions/harness/parts.hpp"
-#include "tests/support/written.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -35,14 +34,14 @@ Json compared(const problem::OwnValues& values) {
   return Json::parse(text.str());
 }
 
-cli::EveryFault struck(std::string_view protocol) {
-  return cli::try_every_fault(problem(), *problem::find_scenario(problem(), "one-transfer"),
-                              cli::implementation_named(problem(), protocol), {.jobs = 2});
+story::EveryFault struck(std::string_view protocol) {
+  return story::try_every_fault(problem(), *problem::find_scenario(problem(), "one-transfer"),
+                                problem::implementation_named(problem(), protocol), {.jobs = 2});
 }
 
 // Moments that follow on each other and end alike share a row. The reading has those around the
 // records that decide.
-std::string rows_of(const cli::EveryFault& tried) {
+std::string rows_of(const story::EveryFault& tried) {
   std::string rows;
   std::string moments;
   std::string ends;
@@ -52,7 +51,7 @@ std::string rows_of(const cli::EveryFault& tried) {
     if (is_shown) rows += fmt::format("| {} | {} |\n", moments, ends);
     moments.clear();
   };
-  for (const cli::Moment& one : tried.moments) {
+  for (const story::CrashPoint& one : tried.moments) {
     const bool is_before = one.after.find("NewSeries") != std::string::npos ||
                            one.after.find("BeginReply") != std::string::npos;
     if (is_before || one.after.starts_with("n3")) continue;
@@ -101,7 +100,7 @@ TEST_CASE("each protocol keeps its promises at every fault; 3PC only if silence 
   std::string table = "| power fails right after | in the end |\n|---|---|\n";
   for (const problem::Alternative& one : problem().alternatives) {
     CAPTURE(std::string(one.name));
-    const cli::EveryFault tried = struck(one.name);
+    const story::EveryFault tried = struck(one.name);
     CHECK((tried.broken_runs > 0) == (one.name == "3pc"));
     using check::Mishap;
     for (const Mishap mishap :
@@ -111,7 +110,8 @@ TEST_CASE("each protocol keeps its promises at every fault; 3PC only if silence 
     CHECK(tried.moments.size() > 10);
     if (one.name == "2pc") table += rows_of(tried);
   }
-  check_written("problems/transactions", "crashes", table);
+  CHECK_MESSAGE(problem().reading.find("\n\n" + table + "\n") != std::string_view::npos,
+                "problems/transactions/README.md must have this table:\n", table);
 }
 
 }  // namespace dsys::transactions
