@@ -1,7 +1,7 @@
 // Reads the command line and calls the verb.
 #pragma once
 
-#include "apps/dsys/parsing.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/planned_problem.hpp"
 #include "common/terminal/terminal.hpp"
 

@@ -1,7 +1,6 @@
 #include "apps/dsys/folder_watcher.hpp"
 
 #include "common/core/error.hpp"
-#include "common/grading/scoring.hpp"
 #include "common/os/text_file.hpp"
 #include "common/os/worker_process.hpp"
 #include "common/starter_kits/kit.hpp"

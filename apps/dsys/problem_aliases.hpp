@@ -1,7 +1,7 @@
 // What people type in the place of a problem's name: that of a system, or of a subject.
 #pragma once
 
-#include "apps/dsys/parsing.hpp"
+#include "apps/dsys/option_parser.hpp"
 
 #include <optional>
 #include <string_view>

@@ -1,20 +1,24 @@
-// The command line of one problem: `dsys PROBLEM VERB ...`.
+// Dispatches `dsys PROBLEM SUBCOMMAND ...`.
 #pragma once
 
 #include "apps/dsys/live_verbs.hpp"
-#include "apps/dsys/parsing.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "common/problem/problem.hpp"
 
+#include <string>
 #include <string_view>
 
 namespace dsys::cli {
 
+// Takes the words after the problem's name. `live` is null if the problem has no engine in this
+// build.
 int problem_command(const problem::Problem& problem, const LiveVerbs* live, Words words);
 
-// Whether it is one that every problem has.
-bool is_verb(std::string_view word);
+// Runs the subcommand that `word` names. Throws UsageError if the problem has none of that name.
+int call_verb(const problem::Problem& problem, const LiveVerbs* live, const std::string& word,
+              const Words& words);
 
-// About a verb, or faults; without a topic about the problem.
-int help_command(const problem::Problem& problem, const Words& topic);
+// Whether the word names a subcommand that every problem has.
+bool is_verb(std::string_view word);
 
 }  // namespace dsys::cli

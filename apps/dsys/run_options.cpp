@@ -1,23 +1,16 @@
 #include "apps/dsys/run_options.hpp"
 
-#include "apps/dsys/live_verbs.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/core/text.hpp"
-#include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
-#include "common/node_protocol/program.hpp"
-#include "common/problem/problem.hpp"
 #include "common/starter_kits/kit.hpp"
-#include "common/terminal/terminal.hpp"
-#include "common/visualizer/diagrams.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <CLI/CLI.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <filesystem>
 #include <optional>
@@ -25,6 +18,7 @@
 #include <string_view>
 #include <system_error>
 #include <thread>
+#include <utility>
 #include <vector>
 
 namespace dsys::cli {
@@ -38,32 +32,19 @@ unsigned jobs_of(const std::string& word) {
   return std::min(jobs, bridge::runs_at_once_max());
 }
 
-void add_verdicts_flag(CLI::App& app, story::VerdictForm& form, const std::string& help) {
-  app.add_flag_callback(
-      "--verdicts", [&form] { form = story::VerdictForm::each; }, help);
-}
-
-void RunWords::add_to(CLI::App& app, bool with_seed) {
-  if (with_seed)
-    app.add_option("--seed", seed, "the number that all chance comes from")->type_name("S");
-  app.add_option("--nodes", nodes, "how many nodes under test")->type_name("N");
-  app.add_option("--length", length, "virtual time to run, such as 5s")->type_name("TIME");
-  app.add_option("--fault", faults,
-                 "a fault with its moment, such as \"300ms crash n1\" (repeatable); "
-                 "`dsys help faults` has all")
-      ->type_name("FAULT")
-      ->type_size(1)
-      ->allow_extra_args(false);
-  app.add_option("--script", script,
-                 "a step in place of the scenario's script (repeatable, in order); none: no step")
-      ->type_name("STEP")
-      ->type_size(1)
-      ->allow_extra_args(false);
-  app.add_option("--without", absent,
-                 "who takes no part: a client such as c1, or a given part such as s1 (repeatable)")
-      ->type_name("CLIENT")
-      ->type_size(1)
-      ->allow_extra_args(false);
+void RunWords::add_to(OptionParser& parser, bool with_seed) {
+  if (with_seed) parser.add_option("--seed", "S", seed, "the number that all chance comes from");
+  parser.add_option("--nodes", "N", nodes, "how many nodes under test");
+  parser.add_option("--length", "TIME", length, "virtual time to run, such as 5s");
+  parser.add_option("--fault", "FAULT", faults,
+                    "a fault with its moment, such as \"300ms crash n1\" (repeatable); "
+                    "`dsys help faults` has all");
+  parser.add_option(
+      "--script", "STEP", script,
+      "a step in place of the scenario's script (repeatable, in order); none: no step");
+  parser.add_option(
+      "--without", "CLIENT", absent,
+      "who takes no part: a client such as c1, or a given part such as s1 (repeatable)");
 }
 
 check::RunOptions RunWords::options() const {
@@ -110,13 +91,12 @@ Duration RunWords::run_length() const {
   return *duration;
 }
 
-void EngineWords::add_to(CLI::App& app, const problem::Problem& problem, const Words& words) {
+void EngineWords::add_to(OptionParser& parser, const problem::Problem& problem,
+                         const Words& words) {
   if (problem.engine.empty()) return refuse(problem, words);
-  app.add_option("--engine", options.engine,
-                 fmt::format("{}: on a real one of its own, in real time", problem.engine))
-      ->type_name("NAME[:N]");
-  app.add_option("--endpoints", options.endpoints, "on one that runs already")
-      ->type_name("HOST:PORT");
+  parser.add_option("--engine", "NAME[:N]", options.engine,
+                    fmt::format("{}: on a real one of its own, in real time", problem.engine));
+  parser.add_option("--endpoints", "HOST:PORT", options.endpoints, "on one that runs already");
 }
 
 void EngineWords::take_metrics_port(Words& words) {
@@ -160,36 +140,33 @@ void EngineWords::refuse(const problem::Problem& problem, const Words& words) {
   }
 }
 
-void add_diagram_options(CLI::App& app, page::Pictures& pictures) {
-  const std::string group = "To look at";
-  app.add_option("--html", pictures.html, "write a page that steps through the run")
-      ->type_name("FILE")
-      ->group(group);
-  app.add_option("--svg", pictures.svg, "write a picture, for a slide")
-      ->type_name("FILE")
-      ->group(group);
-  app.add_flag("--mermaid", pictures.mermaid, "print a sequence diagram, for a document")
-      ->group(group);
-  app.add_flag("--shiviz", pictures.shiviz, "print a log with vector clocks, for ShiViz")
-      ->group(group);
-  app.add_option("--from", pictures.from, "where these three begin: 300ms, or a step of the page")
-      ->type_name("WHEN")
-      ->group(group);
-  app.add_option("--to", pictures.to, "where they end")->type_name("WHEN")->group(group);
+void add_diagram_options(OptionParser& parser, page::Pictures& pictures) {
+  constexpr std::string_view group = "To look at";
+  parser.add_option("--html", "FILE", pictures.html, "write a page that steps through the run")
+      .in_group(group);
+  parser.add_option("--svg", "FILE", pictures.svg, "write a picture, for a slide").in_group(group);
+  parser.add_flag("--mermaid", pictures.mermaid, "print a sequence diagram, for a document")
+      .in_group(group);
+  parser.add_flag("--shiviz", pictures.shiviz, "print a log with vector clocks, for ShiViz")
+      .in_group(group);
+  parser
+      .add_option("--from", "WHEN", pictures.from,
+                  "where these three begin: 300ms, or a step of the page")
+      .in_group(group);
+  parser.add_option("--to", "WHEN", pictures.to, "where they end").in_group(group);
 }
 
-void PlayerWords::add_to(CLI::App& app, const problem::Problem& problem) {
-  app.add_option("what", place, "a scenario, or the folder of a program of yours")
-      ->type_name("SCENARIO|DIR");
-  app.add_option("--impl", implementation, "reference, flaw:NAME or exec:CMD")->type_name("IMPL");
-  app.add_option("--exec", exec, "the command that runs a program of yours: as --impl exec:CMD")
-      ->type_name("CMD");
+void PlayerWords::add_to(OptionParser& parser, const problem::Problem& problem) {
+  parser.add_option("what", "SCENARIO|DIR", place,
+                    "a scenario, or the folder of a program of yours");
+  parser.add_option("--impl", "IMPL", implementation, "reference, flaw:NAME or exec:CMD");
+  parser.add_option("--exec", "CMD", exec,
+                    "the command that runs a program of yours: as --impl exec:CMD");
   if (problem.alternatives.empty()) return;
-  app.add_option(
-         std::string(problem.alternatives_flag), alternative,
-         fmt::format("{}; without a scenario its own",
-                     fmt::join(names_of(problem.alternatives, &problem::Alternative::name), ", ")))
-      ->type_name("NAME");
+  parser.add_option(
+      std::string(problem.alternatives_flag), "NAME", alternative,
+      fmt::format("{}; without a scenario its own",
+                  fmt::join(names_of(problem.alternatives, &problem::Alternative::name), ", ")));
 }
 
 void PlayerWords::yield_scenario_file(std::string& scenario) {
@@ -199,8 +176,8 @@ void PlayerWords::yield_scenario_file(std::string& scenario) {
     scenario.swap(place);
 }
 
-std::optional<std::string> PlayerWords::named(const problem::Problem& problem, const CLI::App& app,
-                                              std::string& scenario,
+std::optional<std::string> PlayerWords::named(const problem::Problem& problem,
+                                              const OptionParser& parser, std::string& scenario,
                                               screen::Terminal& terminal) const {
   const bool names_scenario = !place.empty() && find_scenario(problem, place) != nullptr;
   if (names_scenario && !scenario.empty()) {
@@ -210,7 +187,7 @@ std::optional<std::string> PlayerWords::named(const problem::Problem& problem, c
   if (names_scenario) scenario = place;
   const bool names_folder = !place.empty() && !names_scenario;
   if (!alternative.empty()) {
-    if (names_folder || app.count("--exec") + app.count("--impl") > 0) {
+    if (names_folder || parser.count("--exec") + parser.count("--impl") > 0) {
       throw UsageError(
           fmt::format("{}: says who plays the nodes, as --impl, --exec and a folder do; "
                       "give one",
@@ -220,10 +197,10 @@ std::optional<std::string> PlayerWords::named(const problem::Problem& problem, c
     if (scenario.empty()) scenario = named.scenario;
     return alternative;
   }
-  if (names_folder + app.count("--exec") + app.count("--impl") > 1) {
+  if (names_folder + parser.count("--exec") + parser.count("--impl") > 1) {
     throw UsageError("a folder, --exec and --impl: each say who plays the nodes; give one");
   }
-  if (app.count("--exec") > 0) return "exec:" + exec;
+  if (parser.count("--exec") > 0) return "exec:" + exec;
   if (!names_folder) return implementation;
   check_place(problem);
   const starter_kits::BuiltProgram program = starter_kits::built_program(problem, place);
@@ -242,6 +219,39 @@ void PlayerWords::check_place(const problem::Problem& problem) const {
   throw UsageError(fmt::format(
       "{}: is neither a scenario of {} nor a folder; {}", in_quotes(place), problem.name,
       right_name(place, names_of(problem.scenarios, &sim::Scenario::name))));
+}
+
+void LaneFlags::add_to(OptionParser& parser) {
+  parser.add_flag("--lanes", always,
+                  "a column for each node, as on a screen of 100 columns or more");
+  parser.add_flag("--no-lanes", never, "none, however wide the screen is").excludes("--lanes");
+}
+
+story::LaneChoice LaneFlags::choice() const {
+  if (always) return story::LaneChoice::always;
+  return never ? story::LaneChoice::never : story::LaneChoice::by_screen;
+}
+
+story::TraceForm trace_form(const std::string& word) {
+  constexpr std::array<std::pair<std::string_view, story::TraceForm>, 5> forms{
+      {{"story", story::TraceForm::story},
+       {"messages", story::TraceForm::messages},
+       {"all", story::TraceForm::all},
+       {"json", story::TraceForm::json},
+       {"none", story::TraceForm::none}}};
+  for (const auto& [name, form] : forms) {
+    if (name == word) return form;
+  }
+  throw UsageError(
+      fmt::format("--trace {}: must be story, messages, all, json or none", in_quotes(word)));
+}
+
+bool is_for_pager(story::TraceForm form, bool json) {
+  return !json && form != story::TraceForm::all && form != story::TraceForm::json;
+}
+
+void refuse_on_engine(std::string_view option) {
+  throw UsageError(fmt::format("--{}: is of the simulator; leave it out, or the engine", option));
 }
 
 }  // namespace dsys::cli

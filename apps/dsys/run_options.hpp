@@ -2,7 +2,7 @@
 #pragma once
 
 #include "apps/dsys/live_verbs.hpp"
-#include "apps/dsys/parsing.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "common/engines/engine_options.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/problem/problem.hpp"
@@ -11,6 +11,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace dsys::cli {
@@ -21,8 +22,6 @@ unsigned cores();
 // Of --jobs. The result does not depend on it: where the machine has less, it takes longer.
 unsigned jobs_of(const std::string& word);
 
-void add_verdicts_flag(CLI::App& app, story::VerdictForm& form, const std::string& help);
-
 // The options of a run, as given.
 struct RunWords {
   std::string seed = "1";
@@ -32,7 +31,7 @@ struct RunWords {
   Words script;
   Words absent;
 
-  void add_to(CLI::App& app, bool with_seed);
+  void add_to(OptionParser& parser, bool with_seed);
 
   // Throws UsageError for what is out of bounds.
   check::RunOptions options() const;
@@ -47,7 +46,7 @@ struct EngineWords {
   live::EngineOptions options;
 
   // Throws UsageError if the words name an engine, and the problem has none.
-  void add_to(CLI::App& app, const problem::Problem& problem, const Words& words);
+  void add_to(OptionParser& parser, const problem::Problem& problem, const Words& words);
 
   // Takes `--metrics PORT` out of the words: without a port it is a flag, which a scenario may
   // follow.
@@ -68,20 +67,39 @@ struct PlayerWords {
   std::string implementation = "reference";
   std::string alternative;
 
-  void add_to(CLI::App& app, const problem::Problem& problem);
+  void add_to(OptionParser& parser, const problem::Problem& problem);
 
   // If the word without an option is the file of a scenario, it becomes `scenario`.
   void yield_scenario_file(std::string& scenario);
 
   // Sorts out which of them was given. Gives --impl's word for it; nothing if a folder does not
   // build, which the terminal is told.
-  std::optional<std::string> named(const problem::Problem& problem, const CLI::App& app,
+  std::optional<std::string> named(const problem::Problem& problem, const OptionParser& parser,
                                    std::string& scenario, screen::Terminal& terminal) const;
 
  private:
   void check_place(const problem::Problem& problem) const;
 };
 
-void add_diagram_options(CLI::App& app, page::Pictures& pictures);
+// --html, --svg, --mermaid, --shiviz, --from, and --to.
+void add_diagram_options(OptionParser& parser, page::Pictures& pictures);
+
+// --lanes and --no-lanes.
+struct LaneFlags {
+  bool always = false;
+  bool never = false;
+
+  void add_to(OptionParser& parser);
+  story::LaneChoice choice() const;
+};
+
+// Parses the value of --trace.
+story::TraceForm trace_form(const std::string& word);
+
+// Output for programs and full traces bypass the pager.
+bool is_for_pager(story::TraceForm form, bool json);
+
+// Throws UsageError for an option, named without dashes, that works only in the simulator.
+[[noreturn]] void refuse_on_engine(std::string_view option);
 
 }  // namespace dsys::cli

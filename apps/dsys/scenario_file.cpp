@@ -2,13 +2,11 @@
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/statements.hpp"
 #include "common/narration/watch.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/os/text_file.hpp"
-#include "common/problem/problem.hpp"
-#include "common/problem/rubric.hpp"
 #include "common/problem/scenario_text.hpp"
-#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,14 +1,18 @@
 #include "apps/dsys/usage.hpp"
 
-#include "apps/dsys/planned_problem.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
-#include "common/problem/problem.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
 
 namespace dsys::cli {
 namespace {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "apps/dsys/command_line.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/planned_problem.hpp"
 #include "common/problem/problem.hpp"
 

@@ -1,23 +1,31 @@
+// `dsys PROBLEM break`: lists the flaws, or shows how one of them violates a property.
 #include "apps/dsys/commands/break.hpp"
 
 #include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/live_verbs.hpp"
+#include "apps/dsys/option_parser.hpp"
+#include "apps/dsys/run_options.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/narration/counterexample_printer.hpp"
+#include "common/narration/flaw_story.hpp"
 #include "common/narration/flaw_story_printer.hpp"
-#include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/narration/story_printer.hpp"
 #include "common/narration/verdict_printer.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
+#include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
+#include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/trace/value_text.hpp"
 #include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/record_run.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -284,8 +292,6 @@ int break_as_told(const problem::Problem& problem, const check::Flaw& flaw,
   return status;
 }
 
-}  // namespace
-
 page::Sight sight_of_break(const problem::Problem& problem, const BreakOptions& options) {
   const check::Flaw& flaw = problem::flaw_named(problem, options.flaw);
   const bool wants_other_run = options.scheduled || !options.property.empty();
@@ -351,6 +357,78 @@ int break_flaw(const problem::Problem& problem, const BreakOptions& options,
                   exposure.scenario, exposure.seed, flaw.id),
       terminal);
   return verdict.is_broken() ? exit_violation : exit_fine;
+}
+
+int drawn_break(const problem::Problem& problem, const BreakOptions& options,
+                const page::Pictures& pictures, screen::Terminal& terminal) {
+  if (options.flaw.empty()) {
+    throw UsageError(fmt::format("--{}: draws one flaw; name it, `dsys {} break` lists them",
+                                 pictures.option(), problem.name));
+  }
+  if (!options.save.empty()) {
+    throw UsageError(
+        fmt::format("--{0} and --save: give one; `demo --replay FILE --{0}` draws a saved way",
+                    pictures.option()));
+  }
+  const int status = pictures.draw(problem, sight_of_break(problem, options), terminal);
+  return pictures.is_beside_json ? break_flaw(problem, options, terminal) : status;
+}
+
+}  // namespace
+
+int break_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
+  OptionParser parser(
+      fmt::format("Lists the flaws of {}, or runs one to its counterexample.", problem.title));
+  BreakOptions options;
+  std::string trace_word;
+  bool each_verdict = false;
+  LaneFlags lanes;
+  parser.add_option("flaw", "FLAW", options.flaw, "the flaw to run; none: list them");
+  parser.add_option("--property", "ID", options.property, "of several broken properties, which");
+  parser.add_option("--trace", "FORM", trace_word, "story, messages or all");
+  parser.add_flag("--schedule", options.scheduled,
+                  "a whole scenario with clocks and more nodes, in place of the shortest story");
+  parser.add_option("--save", "FILE", options.save, "keep the way that a search has found");
+  parser.add_flag("--verdicts", each_verdict,
+                  "as --schedule, with the reference's verdict in full");
+  EngineWords engine;
+  engine.add_to(parser, problem, words);
+  lanes.add_to(parser);
+  parser.add_flag("--search", options.searched, "the shortest way of all, message by message")
+      .excludes("--schedule")
+      .excludes("--property")
+      .excludes("--trace")
+      .excludes("--verdicts");
+  parser.add_flag("--json", options.json, "one JSON document");
+  page::Pictures pictures;
+  add_diagram_options(parser, pictures);
+  parser.parse(fmt::format("dsys {} break", problem.name), words);
+  options.jobs = cores();
+  if (!trace_word.empty()) options.form = trace_form(trace_word);
+  options.lanes = lanes.choice();
+  if (each_verdict) {
+    options.verdicts = story::VerdictForm::each;
+    options.scheduled = true;
+  }
+  pictures.settle(options.json, options.form.value_or(story::TraceForm::story));
+  screen::Terminal terminal;
+  if (pictures.are_wanted() && engine.options.are_given()) refuse_on_engine(pictures.option());
+  if (options.searched && engine.options.are_given()) refuse_on_engine("search");
+  if (options.searched && pictures.are_wanted()) {
+    throw UsageError(
+        fmt::format("--search: goes without --{}; give one of the two", pictures.option()));
+  }
+  if (pictures.are_wanted())
+    return finished(terminal, drawn_break(problem, options, pictures, terminal));
+  const bool streams = engine.options.are_given() && !options.flaw.empty();
+  const screen::Paging paging(
+      terminal,
+      !streams && is_for_pager(options.form.value_or(story::TraceForm::story), options.json));
+  if (!engine.options.are_given())
+    return finished(terminal, break_flaw(problem, options, terminal));
+  if (!options.save.empty()) refuse_on_engine("save");
+  return finished(terminal,
+                  EngineWords::built_in(live).break_flaw(engine.options, options, terminal));
 }
 
 }  // namespace dsys::cli

@@ -1,8 +1,14 @@
+// `dsys PROBLEM check`: runs many seeds, a fault sweep, or the model checker on one implementation.
+#include "apps/dsys/commands/check.hpp"
+
 #include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/output/check_progress.hpp"
+#include "apps/dsys/run_options.hpp"
 #include "apps/dsys/scenario_file.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
+#include "common/core/numbers.hpp"
 #include "common/core/text.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/narration/counterexample_printer.hpp"
@@ -16,7 +22,9 @@
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/trace/value_text.hpp"
 #include "common/visualizer/diagrams.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -370,8 +378,6 @@ Findings checked_by(const problem::Problem& problem, const problem::Implementati
   return findings;
 }
 
-}  // namespace
-
 int check_problem(const problem::Problem& problem, const CheckOptions& options,
                   screen::Terminal& terminal) {
   const problem::ImplementationChoice choice =
@@ -398,6 +404,93 @@ int check_and_draw(const problem::Problem& problem, const CheckOptions& options,
   terminal.flush();  // whatever becomes of the files
   pictures.draw(album, terminal);
   return findings.violation ? exit_violation : exit_fine;
+}
+
+// --- The command line ---
+
+// Throws UsageError for options of `check` that do not go together.
+void check_together(const OptionParser& parser, const CheckOptions& options) {
+  for (const std::string_view option : {"--script", "--without"}) {
+    if (parser.count(option) == 0 || !options.scenario.empty()) continue;
+    throw UsageError(fmt::format("{}: is of one scenario; name it with --scenario", option));
+  }
+  if (options.every_fault && parser.count("--seeds") > 0) {
+    throw UsageError("--every-fault: is of one seed; name it with --seed, and leave --seeds out");
+  }
+  if (options.every_fault && parser.count("--explore") > 0) {
+    throw UsageError("--every-fault: goes without --explore; give one of the two");
+  }
+}
+
+void choose_seeds_or_searches(const OptionParser& parser, CheckOptions& options) {
+  const bool names_seeds =
+      !options.scenario.empty() || parser.count("--seeds") + parser.count("--seed") +
+                                           parser.count("--nodes") + parser.count("--length") +
+                                           parser.count("--fault") + parser.count("--script") +
+                                           parser.count("--without") >
+                                       0;
+  const bool names_exploration = parser.count("--explore") > 0;
+  options.runs_seeds = names_seeds || !names_exploration;
+  // A program is explored when that is asked for: not each carries its state in its answers.
+  const bool runs_program = problem::is_program(options.implementation);
+  const bool only_runs = names_seeds || runs_program || options.every_fault;
+  if (only_runs && !names_exploration) options.exploration.clear();
+}
+
+}  // namespace
+
+int check_command(const problem::Problem& problem, const Words& words) {
+  OptionParser parser(
+      fmt::format("Runs many seeds of the scenarios of {}, and tries every order of events in its "
+                  "explorations. "
+                  "With --seeds or --scenario only the one, with --explore only the other.",
+                  problem.title));
+  RunWords run;
+  PlayerWords player;
+  CheckOptions options;
+  std::string seeds = "100";
+  std::string first = "1";
+  std::string memory = "4000";
+  bool each_verdict = false;
+  std::string jobs = std::to_string(cores());
+  run.add_to(parser, false);
+  parser.add_option("--scenario", "NAME|FILE", options.scenario, "a scenario or a file; none: all");
+  player.add_to(parser, problem);
+  parser.add_option("--seeds", "N", seeds, "how many seeds");
+  parser.add_option("--seed", "S", first, "the first seed");
+  parser.add_flag("--every-fault", options.every_fault,
+                  "of one seed: once as it is, and again with each fault at each moment");
+  parser.add_option("--explore", "NAME", options.exploration, "one exploration, or all");
+  parser.add_option("--memory", "MB", memory, "of an exploration, in MB; it stops there");
+  parser.add_option("--save", "FILE", options.save,
+                    "keep the way to a violation that an exploration found");
+  parser.add_option("--jobs", "N", jobs, "how many threads; the result is the same");
+  parser.add_flag("--names-apart", options.names_apart,
+                  "an exploration tells nodes apart that play the same part");
+  parser.add_flag("--verdicts", each_verdict, "in how many seeds each witness was seen");
+  parser.add_flag("--json", options.json, "one JSON document");
+  page::Pictures pictures;
+  add_diagram_options(parser, pictures);
+  parser.parse(fmt::format("dsys {} check", problem.name), words);
+  pictures.settle(options.json);
+  screen::Terminal terminal;
+  player.yield_scenario_file(options.scenario);
+  const auto implementation = player.named(problem, parser, options.scenario, terminal);
+  if (!implementation) return finished(terminal, exit_violation);
+  options.implementation = *implementation;
+  check_together(parser, options);
+  choose_seeds_or_searches(parser, options);
+  if (each_verdict) options.verdicts = story::VerdictForm::each;
+  options.run = run.options();
+  options.seeds = parse_whole("--seeds", seeds, 1, 1'000'000'000);
+  options.first_seed = parse_whole("--seed", first, 0, seed_max - options.seeds);
+  options.jobs = jobs_of(jobs);
+  options.limits.jobs = options.jobs;
+  options.limits.memory = parse_whole("--memory", memory, 1, 1'000'000) * 1'000'000;
+  const problem::Problem checked = with_scenario_file(problem, options.scenario);
+  return finished(terminal, pictures.are_wanted()
+                                ? check_and_draw(checked, options, pictures, terminal)
+                                : check_problem(checked, options, terminal));
 }
 
 }  // namespace dsys::cli

@@ -1,12 +1,16 @@
-#include "apps/dsys/commands/completion.hpp"
-
+// `dsys completion`: tab completion. The shell's script knows nothing about dsys. On each Tab it
+// runs `dsys completion --of WORD...` with the words after `dsys`; the last is the partial word,
+// which may be empty. The reply has one line per candidate: the whole word, a tab, and a
+// description. If there is no candidate and the shell should complete a path, the reply is ":files"
+// or ":folders".
+#include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/planned_problem.hpp"
-#include "common/core/embedded.hpp"
+#include "apps/dsys/usage.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/problem.hpp"
-#include "common/problem/rubric.hpp"
 #include "common/terminal/markdown_sections.hpp"
 #include "common/terminal/terminal.hpp"
 
@@ -18,8 +22,8 @@
 #include <span>
 #include <sstream>
 #include <string>
+#include <string_view>
 #include <utility>
-#include <vector>
 
 namespace dsys::shells {
 extern const std::span<const EmbeddedFile> embedded_files;  // those of apps/dsys/shells
@@ -238,8 +242,6 @@ void offer_after(const Commands& commands, Words typed, Offers& offers) {
   offers.add("--version", "says version and commit");
 }
 
-}  // namespace
-
 int print_completions(const Commands& commands, Words typed, screen::Terminal& terminal) {
   if (typed.empty()) typed.emplace_back();
   Offers offers{.begun = typed.back()};
@@ -255,6 +257,26 @@ int print_completion_script(std::string_view shell, screen::Terminal& terminal) 
   if (script.empty()) refuse_choice("completion", shell, {"bash", "zsh", "fish"});
   terminal.part(script);
   return exit_fine;
+}
+
+}  // namespace
+
+int completion_command(const Commands& commands, const Words& words) {
+  screen::Terminal terminal;
+  if (!words.empty() && words[0] == "--of") {  // whatever follows is no option of this command
+    const Words typed(words.begin() + 1, words.end());
+    return finished(terminal, print_completions(commands, typed, terminal));
+  }
+  OptionParser parser("Prints what lets a shell complete the words of dsys.");
+  std::string shell;
+  parser.add_option("shell", "SHELL", shell, "bash, zsh or fish").required();
+  parser.footer(
+      "A package has installed it already. Else, in the file that your shell starts with:\n"
+      "  eval \"$(dsys completion bash)\"     ~/.bashrc\n"
+      "  eval \"$(dsys completion zsh)\"      ~/.zshrc, after compinit\n"
+      "  dsys completion fish | source      ~/.config/fish/config.fish");
+  parser.parse("dsys completion", words);
+  return finished(terminal, print_completion_script(shell, terminal));
 }
 
 }  // namespace dsys::cli

@@ -1,17 +1,28 @@
+// `dsys PROBLEM demo`: runs one scenario and prints its trace.
 #include "apps/dsys/commands/demo.hpp"
 
+#include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/commands/own_verb.hpp"
+#include "apps/dsys/live_verbs.hpp"
+#include "apps/dsys/option_parser.hpp"
+#include "apps/dsys/output/problem_summary.hpp"
+#include "apps/dsys/output/replay.hpp"
+#include "apps/dsys/run_options.hpp"
 #include "apps/dsys/scenario_file.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
 #include "common/narration/lanes.hpp"
-#include "common/narration/output_form.hpp"
-#include "common/narration/run_report.hpp"
 #include "common/narration/story_printer.hpp"
 #include "common/narration/verdict_printer.hpp"
 #include "common/narration/watch.hpp"
+#include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
+#include "common/terminal/output_file.hpp"
+#include "common/terminal/paging.hpp"
 #include "common/terminal/progress_bar.hpp"
+#include "common/trace/value_text.hpp"
+#include "common/visualizer/diagrams.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -19,8 +30,10 @@
 #include <algorithm>
 #include <cstddef>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -233,6 +246,181 @@ class Showing final : public Observer {
   screen::ProgressBar bar_{options_.scenario};
 };
 
+// --- The command line ---
+
+// Whether the command line has the word `demo`, or no verb at all.
+enum class DemoVerb : bool { implied, named };
+
+// Whether the problem's own demo is meant, and no run of a scenario.
+bool means_own_demo(const problem::Problem& problem, DemoVerb verb, const DemoOptions& options,
+                    const problem::OwnValues& own) {
+  const bool is_run =
+      !options.scenario.empty() || !options.run.faults.empty() || options.run.script ||
+      !options.run.absent.empty() || options.lanes == story::LaneChoice::always ||
+      options.verdicts == story::VerdictForm::each || options.metrics ||
+      options.form != story::TraceForm::story || options.implementation != "reference";
+  for (const auto& [flag, values] : own) {
+    if (values.empty()) continue;
+    if (!is_run) return true;
+    throw UsageError(
+        fmt::format("--{}: is of `dsys {}` alone, without a scenario, faults or a "
+                    "program",
+                    flag, problem.name));
+  }
+  return problem.own_demo && !is_run && !(problem.demo_is_a_run && verb == DemoVerb::named);
+}
+
+// The command line of a demo, read.
+struct DemoWords {
+  OptionParser parser;
+  RunWords run;
+  PlayerWords player;
+  EngineWords engine;
+  page::Pictures pictures;
+  DemoOptions options;
+  std::string trace = "story";
+  std::string out;
+  std::string replayed;
+  LaneFlags lanes;
+  bool each_verdict = false;
+  bool list = false;
+  OwnOptions own_options;
+  problem::OwnValues own;
+
+  DemoWords(const problem::Problem& problem, Words words)
+      : parser(fmt::format("Runs a scenario of {} and prints its trace.", problem.title)) {
+    run.add_to(parser, true);
+    parser.add_option("--scenario", "NAME|FILE", options.scenario,
+                      "which scenario (see --list), or a file with one: `dsys help scenarios`");
+    parser.add_flag("--list", list, "list the scenarios, properties and flaws");
+    player.add_to(parser, problem);
+    engine.add_to(parser, problem, words);
+    parser.add_option("--trace", "FORM", trace, "story, messages, all, json or none");
+    lanes.add_to(parser);
+    parser.add_flag("--verdicts", each_verdict, "every guarantee and witness by its name");
+    parser.add_flag("--json", options.json, "one JSON document");
+    if (problem.make_metrics != nullptr) {
+      parser
+          .add_flag(
+              "--metrics", options.metrics,
+              "what Prometheus would read; --metrics PORT serves it during a run on the engine")
+          .excludes("--json");
+      engine.take_metrics_port(words);
+    }
+    parser.add_option("--out", "FILE", out, "write to a file");
+    parser.add_option("--replay", "FILE", replayed, "a way that a search has found and saved");
+    add_diagram_options(parser, pictures);
+    if (problem.own_demo) own_options.add_to(parser, *problem.own_demo);
+    parser.parse(fmt::format("dsys {} demo", problem.name), words);
+    own = own_options.values();
+    options.lanes = lanes.choice();
+    if (each_verdict) options.verdicts = story::VerdictForm::each;
+    options.form = trace_form(trace);
+    options.run = run.options();
+    pictures.settle(options.json || options.metrics, options.form);
+    screen::check_files_differ(
+        {{"--out", out}, {"--html", pictures.html}, {"--svg", pictures.svg}});
+  }
+
+  // False if a folder does not build, which the terminal is told.
+  bool name_players(const problem::Problem& problem, screen::Terminal& terminal) {
+    const auto implementation = player.named(problem, parser, options.scenario, terminal);
+    if (implementation) options.implementation = *implementation;
+    return implementation.has_value();
+  }
+};
+
+// In place of the text, but beside what programs read.
+int drawn_demo(const problem::Problem& problem, DemoWords& said, screen::Terminal& terminal) {
+  DemoOptions& options = said.options;
+  for (const auto& [flag, values] : said.own) {
+    if (values.empty()) continue;
+    throw UsageError(fmt::format("--{}: is of `dsys {}` alone, which is no run that could be drawn",
+                                 flag, problem.name));
+  }
+  if (options.scenario.empty()) options.scenario = problem.default_scenario;
+  const problem::ImplementationChoice choice =
+      problem::implementation_named(problem, options.implementation);
+  const int status =
+      said.pictures.draw(problem, page::sight_of_run(problem, choice, options), terminal);
+  return said.pictures.is_beside_json ? demo(problem, options, terminal) : status;
+}
+
+int simulated_demo(const problem::Problem& problem, DemoVerb verb, DemoWords& said,
+                   screen::Terminal& terminal) {
+  const DemoOptions& options = said.options;
+  if (!said.list && !said.name_players(problem, terminal)) return exit_violation;
+  // The messages of a program come slowly.
+  const bool trickles =
+      problem::is_program(options.implementation) && options.form == story::TraceForm::messages;
+  const screen::Paging paging(terminal, is_for_pager(options.form, options.json) && !trickles &&
+                                            !said.pictures.are_wanted());
+  if (said.list) return list_problem(problem, options.json, terminal);
+  if (!said.replayed.empty()) {
+    const bool names_other =
+        options.implementation != "reference" || said.parser.count("--impl") > 0;
+    const ReplayOptions way{.file = said.replayed,
+                            .implementation = names_other ? options.implementation : "",
+                            .json = options.json};
+    if (!said.pictures.are_wanted()) return replay(problem, way, terminal);
+    const int status = said.pictures.draw(problem, sight_of_replay(problem, way), terminal);
+    return options.json ? replay(problem, way, terminal) : status;
+  }
+  if (said.pictures.are_wanted()) return drawn_demo(problem, said, terminal);
+  if (!means_own_demo(problem, verb, options, said.own)) return demo(problem, options, terminal);
+  if (!said.run.nodes.empty()) said.own["nodes"] = {said.run.nodes};
+  said.own["seed"] = {std::to_string(options.run.seed)};
+  show_own(problem, *problem.own_demo, said.own, options.json, terminal);
+  return exit_fine;
+}
+
+int live_demo(const problem::Problem& problem, const LiveVerbs& live, DemoWords& said,
+              screen::Terminal& terminal) {
+  if (said.list) return live.list(said.engine.options, said.options.json, terminal);
+  if (!said.replayed.empty()) refuse_on_engine("replay");
+  if (said.pictures.are_wanted()) refuse_on_engine(said.pictures.option());
+  const std::string& scenario = said.options.scenario;
+  if (!live.has_scenario(scenario) && names_scenario_file(problem, scenario)) {
+    refuse_on_engine("scenario FILE");
+  }
+  for (const auto& [flag, values] : said.own) {
+    if (!values.empty()) refuse_on_engine(flag);
+  }
+  if (said.options.scenario.empty() && live.has_scenario(said.player.place)) {
+    std::swap(said.options.scenario, said.player.place);
+  }
+  if (!said.name_players(problem, terminal)) return exit_violation;
+  return live.demo(said.engine.options, said.options, terminal);
+}
+
+// Throws UsageError if the word names a scenario that the simulator does not have.
+void check_simulated(const problem::Problem& problem, const LiveVerbs* live,
+                     std::string_view word) {
+  if (live == nullptr || word.empty() || find_scenario(problem, word) != nullptr) return;
+  if (!live->has_scenario(word)) return;
+  throw UsageError(fmt::format("{}: is a scenario for the real system; add --engine {}",
+                               in_quotes(word), problem.engine));
+}
+
+int run_demo(const problem::Problem& problem, const LiveVerbs* live, DemoVerb verb,
+             const Words& words) {
+  DemoWords said(problem, words);
+  said.player.yield_scenario_file(said.options.scenario);
+  const std::string& scenario = said.options.scenario;
+  const auto terminal = said.out.empty() ? std::make_unique<screen::Terminal>()
+                                         : std::make_unique<screen::Terminal>("--out", said.out);
+  if (said.engine.options.are_given()) {
+    return finished(*terminal, live_demo(problem, EngineWords::built_in(live), said, *terminal));
+  }
+  if (names_scenario_file(problem, scenario)) {
+    const problem::Problem with_file = with_scenario_file(problem, scenario);
+    said.options.scenario = one_scenario_named(with_file, scenario).name;
+    return finished(*terminal, simulated_demo(with_file, verb, said, *terminal));
+  }
+  check_simulated(problem, live, scenario.empty() ? said.player.place : scenario);
+  return finished(*terminal, simulated_demo(problem, verb, said, *terminal));
+}
+
 }  // namespace
 
 int demo(const problem::Problem& problem, DemoOptions options, screen::Terminal& terminal) {
@@ -248,6 +436,14 @@ int demo(const problem::Problem& problem, DemoOptions options, screen::Terminal&
                                   : options.form == story::TraceForm::json ? showing.as_json_lines()
                                                                            : showing.as_text();
   return result.is_fine() ? exit_fine : exit_violation;
+}
+
+int demo_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
+  return run_demo(problem, live, DemoVerb::named, words);
+}
+
+int verbless_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
+  return run_demo(problem, live, DemoVerb::implied, words);
 }
 
 }  // namespace dsys::cli

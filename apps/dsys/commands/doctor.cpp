@@ -3,11 +3,14 @@
 #include "common/core/text.hpp"
 #include "common/engines/systems.hpp"
 #include "common/narration/run_report.hpp"
+#include "common/net/failure.hpp"
 #include "common/net/run_resources.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>

@@ -1,6 +1,13 @@
-#include "apps/dsys/commands/grade.hpp"
-
+// `dsys PROBLEM grade` and `dsys grade DIR`: grade one program or a class. common/grading makes the
+// runs and scores them; this file records progress, writes the requested outputs, and sets the exit
+// status.
+#include "common/grading/grade.hpp"
+#include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/commands/node.hpp"
 #include "apps/dsys/folder_watcher.hpp"
+#include "apps/dsys/option_parser.hpp"
+#include "apps/dsys/planned_problem.hpp"
+#include "apps/dsys/problem_lookup.hpp"
 #include "apps/dsys/run_options.hpp"
 #include "apps/dsys/scenario_file.hpp"
 #include "common/core/error.hpp"
@@ -10,30 +17,30 @@
 #include "common/grading/class_folder.hpp"
 #include "common/grading/classroom/grade_class.hpp"
 #include "common/grading/failure_report.hpp"
-#include "common/grading/grade.hpp"
 #include "common/grading/report_formats.hpp"
 #include "common/grading/scoring.hpp"
 #include "common/grading/terminal_report.hpp"
 #include "common/os/sandbox.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
-#include "common/problem/rubric.hpp"
 #include "common/starter_kits/kit.hpp"
+#include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/output_file.hpp"
 #include "common/terminal/terminal.hpp"
 #include "common/visualizer/diagrams.hpp"
 
 #include <fmt/format.h>
-#include <CLI/CLI.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <vector>
 
 namespace dsys::cli {
@@ -45,32 +52,30 @@ struct ClassWords {
   std::string sandbox;
   std::string time_limit = std::to_string(grading::time_of_student / 1s);
 
-  void add_to(CLI::App& app) {
-    const std::string group = "For a class";
-    app.add_option("--csv", options.csv, "write a row for each student")
-        ->type_name("FILE")
-        ->group(group);
-    app.add_option("--reports", options.reports, "write what each student would be told")
-        ->type_name("DIR")
-        ->group(group);
-    app.add_flag("--submission", options.is_submission,
-                 "one folder is one student's, whatever is in it")
-        ->group(group);
-    app.add_option("--sandbox", sandbox, "namespaces, landlock or none; the best there is")
-        ->type_name("KIND")
-        ->group(group);
-    app.add_option("--time-limit", time_limit,
-                   fmt::format("for each student, {} unless given", time_limit))
-        ->type_name("SECONDS")
-        ->group(group);
+  void add_to(OptionParser& parser) {
+    constexpr std::string_view group = "For a class";
+    parser.add_option("--csv", "FILE", options.csv, "write a row for each student").in_group(group);
+    parser.add_option("--reports", "DIR", options.reports, "write what each student would be told")
+        .in_group(group);
+    parser
+        .add_flag("--submission", options.is_submission,
+                  "one folder is one student's, whatever is in it")
+        .in_group(group);
+    parser
+        .add_option("--sandbox", "KIND", sandbox, "namespaces, landlock or none; the best there is")
+        .in_group(group);
+    parser
+        .add_option("--time-limit", "SECONDS", time_limit,
+                    fmt::format("for each student, {} unless given", time_limit))
+        .in_group(group);
   }
 
   // Whether a class is meant. Throws UsageError for options that are for one program.
-  bool read(const CLI::App& app) {
+  bool read(const OptionParser& parser) {
     const std::vector<std::string>& folders = options.folders;
-    const std::size_t own = app.count("--csv") + app.count("--reports") +
-                            app.count("--submission") + app.count("--sandbox") +
-                            app.count("--time-limit");
+    const std::size_t own = parser.count("--csv") + parser.count("--reports") +
+                            parser.count("--submission") + parser.count("--sandbox") +
+                            parser.count("--time-limit");
     if (folders.size() == 1 && !options.is_submission)
       grading::mind_kits_within(folders[0], own > 0);
     const bool are_many =
@@ -78,7 +83,7 @@ struct ClassWords {
     if (own == 0 && !are_many) return false;
     for (const char* const option : {"--exec", "--impl", "--watch", "--first-loss", "--html",
                                      "--svg", "--mermaid", "--shiviz"}) {
-      if (app.count(option) == 0) continue;
+      if (parser.count(option) == 0) continue;
       throw UsageError(
           fmt::format("{}: is for one program, not for a class; leave it out", option));
     }
@@ -95,49 +100,30 @@ struct ClassWords {
   }
 };
 
-// What a grade tells, and where.
-void add_grade_forms(CLI::App& app, grading::GradeOptions& options,
-                     grading::ReportOptions& reports) {
-  app.add_flag("--hint")->description("a second hint for each loss");
-  app.add_flag("--no-hints")->description("no hint at all")->excludes("--hint");
-  app.add_flag("--timing", options.timing, "what the runs of each scenario cost");
-  app.add_flag("--first-loss", options.first_loss,
-               "stop at the first lost point, with exit status 1 and no score");
-  app.add_flag("--watch")->description("grade again whenever a file of the folder changes");
-  app.add_flag("--json", reports.json, "one JSON document");
-  app.add_option("--junit", reports.junit, "write a JUnit report")->type_name("FILE");
-  app.add_option("--gradescope", reports.gradescope,
-                 "write Gradescope's results.json; a class: into a folder")
-      ->type_name("FILE");
-}
-
 // What a grade runs, and what it asks.
 struct GradeWords {
   std::string implementation;
   std::string stage;
   std::string pass = std::to_string(grading::pass_percent);
   std::string jobs = std::to_string(cores());
+  bool hint = false;
+  bool watch = false;
 
-  void add_to(CLI::App& app, grading::GradeOptions& options) {
-    app.add_option("--exec", options.exec, "the command that runs it, instead of a folder")
-        ->type_name("CMD");
-    app.add_option("--impl", implementation,
-                   "the same as exec:CMD; or reference or flaw:NAME, to see what that earns")
-        ->type_name("IMPL");
-    app.add_option("--stage", stage, "only up to this stage")->type_name("N");
-    app.add_option("--group", options.group, "only the runs of this group, such as A1")
-        ->type_name("ID");
-    app.add_option("--scenario", options.scenario_files,
-                   "runs of your own, for more points (repeatable): `dsys help scenarios`")
-        ->type_name("FILE")
-        ->type_size(1)
-        ->allow_extra_args(false);
-    app.add_option("--pass", pass,
-                   fmt::format("the pass mark in percent of the points, {} unless given; below it "
-                               "the exit status is 1",
-                               grading::pass_percent))
-        ->type_name("N");
-    app.add_option("--jobs", jobs, "runs at once; the grade does not depend on it")->type_name("N");
+  void add_to(OptionParser& parser, grading::GradeOptions& options) {
+    parser.add_option("--exec", "CMD", options.exec,
+                      "the command that runs it, instead of a folder");
+    parser.add_option("--impl", "IMPL", implementation,
+                      "the same as exec:CMD; or reference or flaw:NAME, to see what that earns");
+    parser.add_option("--stage", "N", stage, "only up to this stage");
+    parser.add_option("--group", "ID", options.group, "only the runs of this group, such as A1");
+    parser.add_option("--scenario", "FILE", options.scenario_files,
+                      "runs of your own, for more points (repeatable): `dsys help scenarios`");
+    parser.add_option(
+        "--pass", "N", pass,
+        fmt::format("the pass mark in percent of the points, {} unless given; below it "
+                    "the exit status is 1",
+                    grading::pass_percent));
+    parser.add_option("--jobs", "N", jobs, "runs at once; the grade does not depend on it");
   }
 
   void read(const problem::Problem& problem, grading::GradeOptions& options) const {
@@ -155,6 +141,21 @@ struct GradeWords {
     options.jobs = jobs_of(jobs);
   }
 };
+
+// What a grade tells, and where.
+void add_grade_forms(OptionParser& parser, GradeWords& grade, grading::GradeOptions& options,
+                     grading::ReportOptions& reports) {
+  parser.add_flag("--hint", grade.hint, "a second hint for each loss");
+  parser.add_flag("--no-hints", "no hint at all").excludes("--hint");
+  parser.add_flag("--timing", options.timing, "what the runs of each scenario cost");
+  parser.add_flag("--first-loss", options.first_loss,
+                  "stop at the first lost point, with exit status 1 and no score");
+  parser.add_flag("--watch", grade.watch, "grade again whenever a file of the folder changes");
+  parser.add_flag("--json", reports.json, "one JSON document");
+  parser.add_option("--junit", "FILE", reports.junit, "write a JUnit report");
+  parser.add_option("--gradescope", "FILE", reports.gradescope,
+                    "write Gradescope's results.json; a class: into a folder");
+}
 
 void note_grade(const grading::Graded& all) {
   study::note_progress(all.problem->name, [&](study::ProblemProgress& progress) {
@@ -222,24 +223,24 @@ int grade_program(const problem::Problem& problem, const grading::GradeOptions& 
 }  // namespace
 
 int grade_command(const problem::Problem& problem, const Words& words) {
-  CLI::App app{
+  OptionParser parser(
       fmt::format("Grades a program that plays a {} of {}, out of 100; or those of a class.",
-                  problem.role, problem.name)};
+                  problem.role, problem.name));
   grading::GradeOptions options;
   grading::ReportOptions reports;
   GradeWords grade;
   ClassWords of_class;
   std::vector<std::string>& folders = of_class.options.folders;
-  app.add_option("dir", folders, "the folder with its dsys.json; a class: class/*")
-      ->type_name("DIR");
-  grade.add_to(app, options);
-  add_grade_forms(app, options, reports);
-  of_class.add_to(app);
+  parser.add_option("dir", "DIR", folders, "the folder with its dsys.json; a class: class/*")
+      .variadic();
+  grade.add_to(parser, options);
+  add_grade_forms(parser, grade, options, reports);
+  of_class.add_to(parser);
   page::Pictures pictures;
-  add_diagram_options(app, pictures);
-  parse(app, fmt::format("dsys {} grade", problem.name), words);
+  add_diagram_options(parser, pictures);
+  parser.parse(fmt::format("dsys {} grade", problem.name), words);
   pictures.settle(reports.json);
-  if ((folders.empty() ? 0U : 1U) + app.count("--exec") + app.count("--impl") > 1) {
+  if ((folders.empty() ? 0U : 1U) + parser.count("--exec") + parser.count("--impl") > 1) {
     throw UsageError("a folder, --exec and --impl: each say what is graded; give one");
   }
   if (std::count(folders.begin(), folders.end(), "") > 0) {
@@ -247,16 +248,49 @@ int grade_command(const problem::Problem& problem, const Words& words) {
   }
   const problem::Problem graded = with_own_stage(problem, options.scenario_files);
   grade.read(graded, options);
-  if (app.count("--hint") > 0) options.hints = grading::Hints::both;
-  if (app.count("--no-hints") > 0) options.hints = grading::Hints::none;
+  if (grade.hint) options.hints = grading::Hints::both;
+  if (parser.count("--no-hints") > 0) options.hints = grading::Hints::none;
   screen::Terminal terminal;
-  if (of_class.read(app)) {
+  if (of_class.read(parser)) {
     return finished(terminal,
                     grading::grade_class(graded, options, reports, of_class.options, terminal));
   }
   if (!folders.empty()) options.directory = folders[0];
-  return finished(terminal, grade_program(graded, options, reports, pictures,
-                                          app.count("--watch") > 0, terminal));
+  return finished(terminal,
+                  grade_program(graded, options, reports, pictures, grade.watch, terminal));
+}
+
+// `dsys grade DIR`: the folder says which problem it answers; of a class, most folders do.
+int grade_folder_command(std::span<const PlannedProblem> problems, const Words& words) {
+  const bool asks = std::any_of(words.begin(), words.end(), [](const std::string& word) {
+    return word == "--help" || word == "-h";
+  });
+  if (asks) return general_help_command(problems, {"grade"});
+  const bool names_program = std::any_of(words.begin(), words.end(), [](const std::string& word) {
+    return word.starts_with("--exec");
+  });
+  if (names_program) throw UsageError("grade --exec: say of which problem: dsys PROBLEM grade");
+  Words folders = words;
+  std::erase_if(folders, [](const std::string& word) {
+    std::error_code ignored;
+    return !std::filesystem::is_directory(word, ignored);
+  });
+  if (const auto problem = grading::commonest_problem(folders)) {
+    return grade_command(problem_named(problems, *problem).problem(), words);
+  }
+  const auto first = [&](const auto& is_it) {
+    const auto found = std::find_if(words.begin(), words.end(), is_it);
+    return found == words.end() ? std::string() : *found;
+  };
+  std::string folder =
+      first([](const std::string& word) { return std::filesystem::exists(word + "/dsys.json"); });
+  if (folder.empty() && !std::filesystem::exists("dsys.json")) {
+    folder = first([](const std::string& word) {  // no option, nor the number of one
+      return word.find_first_not_of("0123456789") != std::string::npos && !word.starts_with('-');
+    });
+  }
+  const starter_kits::Kit kit = starter_kits::read_kit(folder.empty() ? "." : folder);
+  return grade_command(problem_named(problems, kit.problem).problem(), words);
 }
 
 }  // namespace dsys::cli

@@ -1,14 +1,15 @@
 #include "apps/dsys/commands/history.hpp"
 
+#include "apps/dsys/commands/commands.hpp"
 #include "apps/dsys/usage.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/history/check_history.hpp"
+#include "common/history/checker.hpp"
 #include "common/os/memory_limit.hpp"
 #include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
-#include <CLI/CLI.hpp>
 
 #include <algorithm>
 #include <string>
@@ -84,61 +85,55 @@ std::string check_footer() {
 }
 
 // With the options that both verbs have.
-void parse_with_file(CLI::App& app, const std::string& command, const Words& words,
+void parse_with_file(cli::OptionParser& parser, const std::string& command, const Words& words,
                      HistoryOptions& options) {
   std::string memory = std::to_string(default_memory());
-  app.add_option("file", options.file, "the history; none, or -: standard input")
-      ->type_name("FILE");
-  app.add_option("--format", options.format, "json or edn; else as the first letters say")
-      ->type_name("NAME");
-  app.add_option("--memory", memory,
-                 "MiB that it takes before it gives up; else 3072,\n"
-                 "or 3/4 of a smaller machine or container")
-      ->type_name("N");
-  cli::parse(app, command, words);
+  parser.add_option("file", "FILE", options.file, "the history; none, or -: standard input");
+  parser.add_option("--format", "NAME", options.format,
+                    "json or edn; else as the first letters say");
+  parser.add_option("--memory", "N", memory,
+                    "MiB that it takes before it gives up; else 3072,\n"
+                    "or 3/4 of a smaller machine or container");
+  parser.parse(command, words);
   options.memory = parse_whole("--memory", memory, 1, 1'000'000);
   // A search that does not end soon hardly ever does, so only the user makes it longer.
-  const bool is_named = app.count("--memory") > 0;
+  const bool is_named = parser.count("--memory") > 0;
   options.search_memory =
       is_named ? options.memory : std::min(options.memory, options.search_memory);
 }
 
 int history_check_command(const Words& words) {
-  CLI::App app{
+  cli::OptionParser parser(
       "Judges whether a history could be that of a correct object (whether it is\n"
-      "linearizable), or of transactions with the isolation that was promised."};
+      "linearizable), or of transactions with the isolation that was promised.");
   HistoryOptions options;
-  app.add_option("--model", options.model, "what the object is (see below)")
-      ->type_name("NAME")
-      ->required();
-  app.add_option("--initial", options.initial,
-                 "what a register holds at first, as JSON; the total\n"
-                 "of a bank; the permits of a semaphore")
-      ->type_name("VALUE");
-  app.add_option("--level", options.level, "the isolation of transactions; else serializable")
-      ->type_name("LEVEL");
-  app.add_flag("--independent", options.independent, "each value is [KEY,VALUE]");
-  app.add_flag("--ignore-nil-reads", options.ignore_nil_reads,
-               "a read that gives null fits any state");
-  app.add_flag("--ignore-times", options.ignore_times,
-               "the records are in order, whatever their times");
-  app.add_option("--html", options.html, "also draws the history: a page for a browser")
-      ->type_name("FILE");
-  app.add_option("--svg", options.svg, "the same as a picture alone")->type_name("FILE");
-  app.add_flag("--json", options.json, "one JSON document");
-  app.footer(check_footer());
-  parse_with_file(app, "dsys history check", words, options);
+  parser.add_option("--model", "NAME", options.model, "what the object is (see below)").required();
+  parser.add_option("--initial", "VALUE", options.initial,
+                    "what a register holds at first, as JSON; the total\n"
+                    "of a bank; the permits of a semaphore");
+  parser.add_option("--level", "LEVEL", options.level,
+                    "the isolation of transactions; else serializable");
+  parser.add_flag("--independent", options.independent, "each value is [KEY,VALUE]");
+  parser.add_flag("--ignore-nil-reads", options.ignore_nil_reads,
+                  "a read that gives null fits any state");
+  parser.add_flag("--ignore-times", options.ignore_times,
+                  "the records are in order, whatever their times");
+  parser.add_option("--html", "FILE", options.html, "also draws the history: a page for a browser");
+  parser.add_option("--svg", "FILE", options.svg, "the same as a picture alone");
+  parser.add_flag("--json", options.json, "one JSON document");
+  parser.footer(check_footer());
+  parse_with_file(parser, "dsys history check", words, options);
   screen::Terminal terminal;
   return cli::finished(terminal, check_history(options, terminal));
 }
 
 int history_sort_command(const Words& words) {
-  CLI::App app{
+  cli::OptionParser parser(
       "Prints the records of a history in the order of their \"time\", which must be that\n"
-      "of one clock. Records of one time keep their order."};
-  app.footer("  cat client*.log | dsys history sort | dsys history check --model register");
+      "of one clock. Records of one time keep their order.");
+  parser.footer("  cat client*.log | dsys history sort | dsys history check --model register");
   HistoryOptions options;
-  parse_with_file(app, "dsys history sort", words, options);
+  parse_with_file(parser, "dsys history sort", words, options);
   screen::Terminal terminal;
   return cli::finished(terminal, sort_history(options, terminal));
 }

@@ -1,7 +1,7 @@
 // `dsys history` and its verbs.
 #pragma once
 
-#include "apps/dsys/parsing.hpp"
+#include "apps/dsys/option_parser.hpp"
 
 namespace dsys::verdict {
 

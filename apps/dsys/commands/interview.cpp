@@ -1,18 +1,30 @@
-#include "apps/dsys/commands/interview.hpp"
-
+// `dsys PROBLEM interview` and `dsys interview`: hold a mock interview.
+#include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
+#include "apps/dsys/planned_problem.hpp"
+#include "apps/dsys/problem_lookup.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
-#include "common/formats/json.hpp"
+#include "common/core/suggestion.hpp"
+#include "common/core/text.hpp"
 #include "common/os/text_file.hpp"
 #include "common/problem/problem.hpp"
+#include "common/study/interview/candidate.hpp"
+#include "common/study/interview/course.hpp"
 #include "common/study/interview/feedback.hpp"
+#include "common/study/interview/guide.hpp"
 #include "common/study/interview/interviewer.hpp"
+#include "common/study/interview/record.hpp"
+#include "common/study/interview/rules.hpp"
 #include "common/study/interview/sheet.hpp"
+#include "common/study/interview/voice.hpp"
+#include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -22,14 +34,26 @@
 #include <iostream>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include <unistd.h>
 
 namespace dsys::cli {
 namespace {
+
+struct InterviewOptions {
+  std::optional<interview::Level> level{};    // none: senior, and on the sheet all
+  const interview::PartForm* step = nullptr;  // null: all parts
+  std::string answers;                        // a script; "-": standard input
+  std::string save;                           // a file for the notes
+  bool sheet = false;
+  bool json = false;
+};
 
 // --- JSON ---
 
@@ -171,8 +195,7 @@ void note_part(const problem::Problem& problem, const interview::Record& so_far)
   });
 }
 
-}  // namespace
-
+// Without a script, prints the question sheet if either input or output is not a terminal.
 int interview_about(const problem::Problem& problem, const InterviewOptions& options,
                     screen::Terminal& terminal) {
   const interview::Guide guide = interview::guide_of(problem);
@@ -209,6 +232,71 @@ int interview_about(const problem::Problem& problem, const InterviewOptions& opt
     give_feedback(record, progress, into);
   });
   return exit_fine;
+}
+
+InterviewOptions interview_options(std::string_view about, const std::string& name,
+                                   const Words& words) {
+  OptionParser parser(fmt::format(
+      "Holds a mock interview about {}. You speak aloud, tick what you have said, and are asked "
+      "for the rest. It takes some {} minutes, and the next one has other questions. `dsys read "
+      "interview` has its order.",
+      about, interview::interview_minutes));
+  InterviewOptions options;
+  std::string level;
+  std::string step;
+  parser.add_option("--level", "LEVEL", level,
+                    "junior, senior or staff; senior if it is not given");
+  parser.add_option(
+      "--step", "PART", step,
+      fmt::format("only one part: {}",
+                  fmt::join(names_of(interview::part_forms, &interview::PartForm::name), ", ")));
+  parser.add_flag("--sheet", options.sheet,
+                  "print all questions and answers, for a friend who asks; a pipe gets this, too");
+  parser.add_option("--save", "FILE", options.save,
+                    "add your notes, and the good answers, to a file");
+  parser.add_option(
+      "--answers", "FILE", options.answers,
+      "play a script (-: standard input) of lines such as `== Picture`, `say 5:40 "
+      "TEXT`, `opinion n`, `step 9`, `said 134`, `wrong 3`, `add 0:30 TEXT`, `had y`");
+  parser.add_flag("--json", options.json, "one JSON document; with --answers");
+  parser.parse(name, words);
+  if (!level.empty()) {
+    options.level = chosen_row("--level", in_small_letters(level), interview::levels,
+                               &interview::LevelName::name)
+                        .level;
+  }
+  if (!step.empty()) options.step = &interview::part_named("--step", step);
+  if (options.sheet && (options.json || !options.answers.empty() || !options.save.empty())) {
+    throw UsageError("--sheet: asks nothing; it goes only with --step and --level");
+  }
+  if (options.json && options.answers.empty()) {
+    throw UsageError("--json: needs --answers with a script, since nobody can be asked");
+  }
+  return options;
+}
+
+}  // namespace
+
+int interview_command(const problem::Problem& problem, const Words& words) {
+  const InterviewOptions options =
+      interview_options(problem.title, fmt::format("dsys {} interview", problem.name), words);
+  screen::Terminal terminal;
+  return finished(terminal, interview_about(problem, options, terminal));
+}
+
+int drawn_interview_command(std::span<const PlannedProblem> problems, const Words& words) {
+  const InterviewOptions options =
+      interview_options("the problem whose last one is longest ago", "dsys interview", words);
+  std::vector<const problem::Problem*> course = course_of(problems);
+  std::erase_if(course, [](const problem::Problem* one) { return !interview::has_guide(*one); });
+  if (course.empty()) throw UsageError("no problem in this program has an interview yet");
+  std::vector<std::string_view> names;
+  names.reserve(course.size());
+  for (const problem::Problem* const one : course) names.push_back(one->name);
+  const problem::Problem& drawn =
+      *course.at(interview::next_to_ask(names, study::known_progress()));
+  screen::Terminal terminal;
+  return finished(terminal, interview_about(drawn, options, terminal));
 }
 
 }  // namespace dsys::cli

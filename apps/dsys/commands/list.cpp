@@ -1,50 +1,33 @@
+// `dsys list` lists the problems; `dsys PROBLEM list` lists the contents of one.
 #include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/live_verbs.hpp"
+#include "apps/dsys/option_parser.hpp"
+#include "apps/dsys/output/problem_summary.hpp"
 #include "apps/dsys/planned_problem.hpp"
-#include "common/core/error.hpp"
+#include "apps/dsys/run_options.hpp"
+#include "apps/dsys/scenario_file.hpp"
 #include "common/core/exit_status.hpp"
-#include "common/core/suggestion.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/problem/problem.hpp"
+#include "common/problem/scenario_text.hpp"
 #include "common/study/interview/course.hpp"
 #include "common/study/interview/rules.hpp"
+#include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
+#include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <cstddef>
 #include <cstdio>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace dsys::cli {
 namespace {
-
-std::string problem_json(const problem::Problem& problem) {
-  std::vector<std::string> scenarios;
-  for (const sim::Scenario& one : problem.scenarios) {
-    scenarios.push_back(fmt::format(R"({{"id":{},"name":{},"title":{},"nodes":{}}})",
-                                    json_quoted(one.id), json_quoted(one.name),
-                                    json_quoted(one.title), one.nodes));
-  }
-  std::vector<std::string> properties;
-  for (const check::Property& property : problem.properties) {
-    const check::PropertyText& one = property.text;
-    properties.push_back(fmt::format(R"({{"id":{},"name":{},"kind":{},"sentence":{},"source":{}}})",
-                                     json_quoted(one.id), json_quoted(one.name),
-                                     json_quoted(check::to_string(one.kind)),
-                                     json_quoted(one.sentence), json_quoted(one.source)));
-  }
-  std::vector<std::string> flaws;
-  for (const check::Flaw& one : problem.flaws) flaws.push_back(json_quoted(one.id));
-  return fmt::format(
-      R"({{"problem":{},"title":{},"question":{},"scenarios":{},"properties":{},"flaws":{}}})",
-      json_quoted(problem.name), json_quoted(problem.title), json_quoted(problem.question),
-      story::json_array(scenarios), story::json_array(properties), story::json_array(flaws));
-}
 
 // Each with what has been done of it, where the screen has room for that.
 void print_problems(std::span<const PlannedProblem> problems, screen::Terminal& terminal) {
@@ -66,42 +49,6 @@ void print_problems(std::span<const PlannedProblem> problems, screen::Terminal& 
         std::string(20, ' '),
         terminal.styled(screen::Style::good, study::progress_text(one.problem(), known->second)));
   }
-}
-
-}  // namespace
-
-int list_problem(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
-  if (json) {
-    terminal.line(problem_json(problem));
-    return exit_fine;
-  }
-  const auto head = [&](std::string_view text) {
-    terminal.line();
-    terminal.line(terminal.styled(screen::Style::strong, text));
-  };
-  terminal.line(terminal.styled(screen::Style::strong, problem.title));
-  terminal.paragraph(problem.question);
-  head("Scenarios (dsys " + std::string(problem.name) + " demo --scenario NAME)");
-  for (const sim::Scenario& one : problem.scenarios) {
-    terminal.labelled(fmt::format("  {:<9} {:<16} ", one.id, one.name), one.title);
-  }
-  head("Properties");
-  for (const check::Property& property : problem.properties) {
-    const check::PropertyText& one = property.text;
-    terminal.labelled(fmt::format("  {:<8} ", one.id),
-                      fmt::format("{}: {}", one.name, one.sentence));
-  }
-  if (!problem.alternatives.empty()) {
-    head(fmt::format("Alternatives (dsys {} demo {} NAME)", problem.name,
-                     problem.alternatives_flag));
-    for (const problem::Alternative& one : problem.alternatives) {
-      terminal.labelled(fmt::format("  {:<8} ", one.name), one.title);
-    }
-  }
-  head(fmt::format("Flaws (dsys {} break NAME)", problem.name));
-  terminal.paragraph(fmt::format("{}", fmt::join(names_of(problem.flaws, &check::Flaw::id), ", ")),
-                     2);
-  return exit_fine;
 }
 
 int list_problems(std::span<const PlannedProblem> problems, bool json, screen::Terminal& terminal) {
@@ -136,6 +83,43 @@ int list_problems(std::span<const PlannedProblem> problems, bool json, screen::T
   terminal.paragraph(
       "Begin with `dsys hashring`, the smallest. `dsys plan 3` fills three evenings.");
   return exit_fine;
+}
+
+}  // namespace
+
+int list_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
+  OptionParser parser(
+      fmt::format("Lists the scenarios, properties and flaws of {}.", problem.title));
+  bool json = false;
+  parser.add_flag("--json", json, "one JSON document");
+  std::string scenario(problem.default_scenario);
+  parser.add_option("--scenario", "NAME", scenario, "only this one, as text").excludes("--json");
+  bool text = false;
+  parser.add_flag("--text", text, "a scenario as a file, to begin your own with")
+      .excludes("--json");
+  EngineWords engine;
+  engine.add_to(parser, problem, words);
+  parser.parse(fmt::format("dsys {} list", problem.name), words);
+  screen::Terminal terminal;
+  const screen::Paging paging(terminal, !json);
+  if (text || parser.count("--scenario") > 0) {
+    terminal.part(problem::scenario_text(
+        one_scenario_named(with_scenario_file(problem, scenario), scenario)));
+    terminal.line();
+    return finished(terminal, exit_fine);
+  }
+  if (!engine.options.are_given()) return finished(terminal, list_problem(problem, json, terminal));
+  return finished(terminal, EngineWords::built_in(live).list(engine.options, json, terminal));
+}
+
+int list_problems_command(std::span<const PlannedProblem> problems, const Words& words) {
+  OptionParser parser("Lists the ten problems.");
+  bool json = false;
+  parser.add_flag("--json", json, "one JSON document");
+  parser.parse("dsys list", words);
+  screen::Terminal terminal;
+  const screen::Paging paging(terminal, !json);
+  return finished(terminal, list_problems(problems, json, terminal));
 }
 
 }  // namespace dsys::cli

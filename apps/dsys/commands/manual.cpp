@@ -1,6 +1,9 @@
-#include "apps/dsys/commands/manual.hpp"
-
+// `dsys manual`: writes the man pages. dsys.1 lists the problems and the top-level subcommands;
+// dsys-PROBLEM.1 lists the subcommands, scenarios, and flaws of one problem.
+#include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/planned_problem.hpp"
+#include "apps/dsys/usage.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/os/atomic_file.hpp"
@@ -15,6 +18,7 @@
 #include <filesystem>
 #include <optional>
 #include <sstream>
+#include <string>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -220,8 +224,6 @@ ManPage first_man_page(const Commands& commands,
   return page;
 }
 
-}  // namespace
-
 int write_manual(const Commands& commands, const std::string& folder, screen::Terminal& terminal) {
   std::vector<const problem::Problem*> problems;
   for (const PlannedProblem& one : commands.problems) {
@@ -234,6 +236,17 @@ int write_manual(const Commands& commands, const std::string& folder, screen::Te
   terminal.paragraph(
       fmt::format("dsys.1 and a page for each problem are in {}", in_quotes(folder)));
   return exit_fine;
+}
+
+}  // namespace
+
+int manual_command(const Commands& commands, const Words& words) {
+  OptionParser parser("Writes the pages that `man dsys` and `man dsys-raft` show.");
+  std::string folder;
+  parser.add_option("dir", "DIR", folder, "where to, such as ~/.local/share/man/man1").required();
+  parser.parse("dsys manual", words);
+  screen::Terminal terminal;
+  return finished(terminal, write_manual(commands, folder, terminal));
 }
 
 }  // namespace dsys::cli

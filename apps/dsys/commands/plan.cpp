@@ -1,25 +1,28 @@
-// `dsys plan`, and the cards of `dsys quiz --anki`: what a learner takes away from the screen.
+// `dsys plan`: a study schedule for the evenings before an interview.
 #include "common/study/interview/plan.hpp"
-#include "apps/dsys/commands/interview.hpp"
+#include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
+#include "apps/dsys/planned_problem.hpp"
+#include "apps/dsys/problem_aliases.hpp"
+#include "apps/dsys/problem_lookup.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
+#include "common/core/numbers.hpp"
 #include "common/core/text.hpp"
-#include "common/formats/json.hpp"
-#include "common/os/text_file.hpp"
 #include "common/problem/problem.hpp"
-#include "common/study/interview/anki_cards.hpp"
 #include "common/study/interview/voice.hpp"
 #include "common/study/progress_tracking.hpp"
+#include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <cstddef>
-#include <filesystem>
-#include <optional>
+#include <span>
 #include <string>
-#include <system_error>
+#include <string_view>
 #include <vector>
 
 namespace dsys::cli {
@@ -55,19 +58,6 @@ void print_evenings(const interview::Plan& plan, screen::Terminal& terminal) {
   voice.say("Nothing new. Look at `dsys read interview` once more.");
 }
 
-// A device or a pipe has nothing to lose.
-void check_replaceable(const std::string& file) {
-  std::error_code ignored;
-  if (!std::filesystem::is_regular_file(file, ignored)) return;
-  const std::string head = interview::anki_text({});
-  const std::optional<std::string> text = study::text_of_file(file, head.size());
-  if (text && (text->empty() || text->starts_with(head))) return;
-  throw UsageError(fmt::format(
-      "--anki {}: is no deck of dsys, and is not overwritten; name a new file", in_quotes(file)));
-}
-
-}  // namespace
-
 int show_plan(const std::vector<const problem::Problem*>& problems, interview::TimeLeft time,
               bool json, screen::Terminal& terminal) {
   const interview::Plan plan = plan_for(problems, study::known_progress(), time);
@@ -89,30 +79,44 @@ int show_plan(const std::vector<const problem::Problem*>& problems, interview::T
   return exit_fine;
 }
 
-int write_cards(const std::vector<const problem::Problem*>& problems, const std::string& file,
-                screen::Terminal& terminal) {
-  std::vector<interview::FlashCard> cards;
-  for (const problem::Problem* const problem : problems) {
-    const std::vector<interview::FlashCard> more = interview::cards_of(*problem);
-    cards.insert(cards.end(), more.begin(), more.end());
+}  // namespace
+
+int plan_command(std::span<const PlannedProblem> problems, const Words& words) {
+  OptionParser parser(
+      "Says what to read, break, build and be asked on which evening before an interview, from "
+      "what `dsys progress` knows.");
+  interview::TimeLeft time;
+  std::string days;
+  std::string minutes = std::to_string(time.minutes);
+  Words wanted;
+  bool json = false;
+  parser.add_option("days", "DAYS", days, "how many evenings are left, with this one");
+  parser.add_option("problems", "PROBLEM", wanted, "only these, in this order; none: all")
+      .variadic();
+  parser.add_option("--minutes", "N", minutes,
+                    fmt::format("of an evening, {} or more; {} unless given",
+                                interview::evening_minutes_min, minutes));
+  parser.add_flag("--json", json, "one JSON document");
+  parser.parse("dsys plan", words);
+  if (days.empty()) throw UsageError("plan: say how many evenings are left, as in `dsys plan 3`");
+  time.evenings = static_cast<unsigned>(parse_whole("DAYS", days, 1, 90));
+  time.minutes =
+      static_cast<unsigned>(parse_whole("--minutes", minutes, interview::evening_minutes_min, 600));
+  std::erase_if(wanted, [](const std::string& word) {
+    return word.starts_with("day") || word.starts_with("evening");
+  });
+  std::vector<const problem::Problem*> course;
+  for (const std::string& word : wanted) {
+    const std::string_view meant = problem_with(word);
+    const problem::Problem* const problem =
+        &problem_named(problems, meant.empty() ? word : std::string(meant)).problem();
+    if (std::find(course.begin(), course.end(), problem) == course.end()) course.push_back(problem);
   }
-  if (cards.empty()) throw UsageError("--anki: there is neither a quiz nor a follow-up yet");
-  if (file.ends_with(".apkg") || file.ends_with(".colpkg")) {
-    throw UsageError(fmt::format(
-        "--anki {}: the deck is a text, and Anki goes by the name; give one such as dsys.txt",
-        in_quotes(file)));
-  }
-  if (file == "-") {
-    terminal.part(anki_text(cards));
-    return exit_fine;
-  }
-  check_replaceable(file);
-  screen::Terminal deck("--anki", file);
-  deck.part(anki_text(cards));
-  deck.finish();
-  terminal.paragraph(fmt::format("Wrote {} to {}. In Anki: File, Import.",
-                                 counted(cards.size(), "card"), in_quotes(file)));
-  return exit_fine;
+  if (wanted.empty()) course = course_of(problems);
+  if (course.empty()) throw UsageError("plan: no problem is in this program yet");
+  screen::Terminal terminal;
+  const screen::Paging paging(terminal, !json);
+  return finished(terminal, show_plan(course, time, json, terminal));
 }
 
 }  // namespace dsys::cli

@@ -1,6 +1,9 @@
-#include "apps/dsys/commands/play.hpp"
-
+// `dsys PROBLEM play`: the learner acts as the network and chooses which event happens next.
+#include "common/visualizer/play.hpp"
+#include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/output/play_table.hpp"
+#include "apps/dsys/run_options.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
@@ -11,8 +14,11 @@
 #include "common/terminal/colors.hpp"
 #include "common/terminal/output_file.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/trace/value_text.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/export.hpp"
 #include "common/visualizer/play_server.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -245,8 +251,6 @@ int play_at(PlayTable& table, const PlayOptions& options, screen::Terminal& term
   return table.game().film().is_broken ? exit_violation : exit_fine;
 }
 
-}  // namespace
-
 int play(const problem::Problem& problem, const PlayOptions& options, screen::Terminal& terminal) {
   check_playable(problem);
   if (options.list) return list_games(problem, options.json, terminal);
@@ -272,6 +276,61 @@ int play(const problem::Problem& problem, const PlayOptions& options, screen::Te
       terminal.line(fmt::format(R"({{"failure":{}}})", story::failure_json(failure)));
     return exit_violation;
   }
+}
+
+// The word without an option is a search, a flaw, or the folder of a program.
+void sort_out_game(const problem::Problem& problem, const OptionParser& parser, std::string& word,
+                   PlayOptions& options) {
+  std::error_code ignored;
+  if (find_flaw(problem, word) != nullptr && find_exploration(problem, word) == nullptr &&
+      options.flaw.empty()) {
+    options.flaw.swap(word);
+  } else if (find_exploration(problem, word) != nullptr ||
+             !std::filesystem::is_directory(word, ignored)) {
+    if (!word.empty() && !options.search.empty()) {
+      throw UsageError(
+          fmt::format("{}: is no folder, and --search names the search", in_quotes(word)));
+    }
+    if (!word.empty()) options.search.swap(word);
+  }
+  const bool names_players =
+      !word.empty() || parser.count("--impl") + parser.count("--exec") > 0 ||
+      (!problem.alternatives.empty() && parser.count(problem.alternatives_flag) > 0);
+  if (!options.flaw.empty() && names_players) {
+    throw UsageError("--break: the flaw plays the nodes; leave out who else would");
+  }
+}
+
+}  // namespace
+
+int play_command(const problem::Problem& problem, const Words& words) {
+  OptionParser parser(
+      "You are the network: choose what happens next, and see whether the guarantees hold.");
+  PlayOptions options;
+  PlayerWords player;
+  player.add_to(parser, problem);
+  Option& positional = parser.option("what");
+  positional.help = "a search (see --list), or the folder of a program of yours";
+  positional.placeholder = "SEARCH|DIR";
+  parser.add_option("--search", "NAME", options.search, "where the game begins, beside a folder");
+  parser.add_option("--break", "FLAW", options.flaw, "find the way in which this flaw breaks");
+  parser.add_flag("--list", options.list, "list the searches, and the flaws that break in each");
+  parser.add_flag("--web", options.web, "play in a browser; the page is served on 127.0.0.1");
+  parser.add_flag("--any-fault", options.any_fault,
+                  "more than the search allows: even the reference may break");
+  parser.add_option("--choices", "LIST", options.choices, "make these choices first: 3,1,2");
+  parser.add_option("--save", "FILE", options.save, "keep the way, for demo --replay");
+  parser.add_flag("--json", options.json, "how it stands after --choices; nothing is asked");
+  add_diagram_options(parser, options.pictures);
+  parser.parse(fmt::format("dsys {} play", problem.name), words);
+  options.pictures.settle(options.json);
+  sort_out_game(problem, parser, player.place, options);
+  screen::Terminal terminal;
+  std::string scenario;
+  const auto implementation = player.named(problem, parser, scenario, terminal);
+  if (!implementation) return finished(terminal, exit_violation);
+  options.implementation = *implementation;
+  return finished(terminal, play(problem, options, terminal));
 }
 
 }  // namespace dsys::cli

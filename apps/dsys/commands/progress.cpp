@@ -1,12 +1,16 @@
 // `dsys progress`: what the learner has read, answered, and solved.
+#include "common/study/progress.hpp"
 #include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/planned_problem.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/problem/problem.hpp"
 #include "common/study/interview/course.hpp"
 #include "common/study/progress_tracking.hpp"
+#include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 
@@ -55,8 +59,6 @@ std::string row_json(const PlannedProblem& planned, const study::ProblemProgress
       json_quoted(problem == nullptr ? "" : study::next_step(*problem, progress)));
 }
 
-}  // namespace
-
 int show_progress(std::span<const PlannedProblem> problems, bool json, screen::Terminal& terminal) {
   const study::Progress all = study::known_progress();
   if (json) {
@@ -84,6 +86,18 @@ int show_progress(std::span<const PlannedProblem> problems, bool json, screen::T
     terminal.labelled("                ", next.empty() ? "all done" : "next: " + next);
   }
   return exit_fine;
+}
+
+}  // namespace
+
+int progress_command(std::span<const PlannedProblem> problems, const Words& words) {
+  OptionParser parser("Shows what you have read, answered and solved.");
+  bool json = false;
+  parser.add_flag("--json", json, "one JSON document");
+  parser.parse("dsys progress", words);
+  screen::Terminal terminal;
+  const screen::Paging paging(terminal, !json);
+  return finished(terminal, show_progress(problems, json, terminal));
 }
 
 }  // namespace dsys::cli

@@ -1,16 +1,19 @@
-// The quiz: one question at a time from a person or a pipe, or given answers judged at once.
+// `dsys PROBLEM quiz` and `dsys quiz`: ask one question at a time, or score a list of answers.
 #include "common/study/quiz.hpp"
 #include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
+#include "apps/dsys/output/anki_export.hpp"
 #include "apps/dsys/planned_problem.hpp"
+#include "apps/dsys/problem_lookup.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/random.hpp"
 #include "common/core/text.hpp"
-#include "common/formats/json.hpp"
 #include "common/os/signals.hpp"
 #include "common/os/text_file.hpp"
 #include "common/problem/problem.hpp"
+#include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/terminal.hpp"
 
@@ -38,6 +41,14 @@
 
 namespace dsys::cli {
 namespace {
+
+struct QuizOptions {
+  std::optional<std::string> answers;  // 1=B,2=3 or a JSON file; none: each question is asked
+  std::optional<std::uint64_t> seed;   // of the order; none: today's, and what was wrong first
+  std::string count;                   // how many to ask, as given; empty: all
+  bool list = false;
+  bool json = false;
+};
 
 struct Card {
   const problem::Problem* problem = nullptr;
@@ -431,8 +442,6 @@ int run_quiz(const Deck& deck, const QuizOptions& options, screen::Terminal& ter
   return ask_questions(deck, options, terminal);
 }
 
-}  // namespace
-
 int quiz(const problem::Problem& problem, const QuizOptions& options, screen::Terminal& terminal) {
   const std::string name(problem.name);
   Deck deck{.title = fmt::format("{}: quiz", problem.title), .words = name + " quiz", .name = name};
@@ -449,6 +458,60 @@ int mixed_quiz(std::span<const PlannedProblem> problems, const QuizOptions& opti
   }
   if (deck.cards.empty()) throw UsageError("no problem has a quiz yet");
   return run_quiz(deck, options, terminal);
+}
+
+// --- The command line ---
+
+struct QuizRequest {
+  QuizOptions options;
+  std::string anki;  // a file for cards, in place of the quiz
+};
+
+QuizRequest quiz_request(const std::string& about, const std::string& name, const Words& words) {
+  OptionParser parser(fmt::format("Asks questions about {}, one at a time.", about));
+  QuizOptions options;
+  std::string anki;
+  std::string answers;
+  std::string seed;
+  parser.add_option("--seed", "S", seed,
+                    "the number that the order comes from; none: today's order, and what you had "
+                    "wrong first");
+  parser.add_option("--count", "N", options.count, "how many questions; none: all");
+  parser.add_option("--answers", "LIST|FILE", answers,
+                    "judge answers to the questions of --list: 7=B for a choice, 8=3 for a number, "
+                    "with commas between; or a file with {\"7\":\"B\",\"8\":3}. In the quiz "
+                    "over all problems: raft.7=B");
+  parser.add_flag("--list", options.list, "print the questions without answers");
+  parser.add_option("--anki", "FILE", anki,
+                    "write questions and follow-ups as cards that Anki imports, such as dsys.txt");
+  parser.add_flag("--json", options.json, "one JSON document; with --answers");
+  parser.parse(name, words);
+  if (!answers.empty()) options.answers = answers;
+  if (parser.count("--seed") > 0) options.seed = parse_whole("--seed", seed, 0, seed_max);
+  const bool asks = options.answers || options.seed || !options.count.empty();
+  if (!anki.empty() && (asks || options.list || options.json)) {
+    throw UsageError("--anki: writes all questions; it goes with no other option");
+  }
+  return {.options = options, .anki = anki};
+}
+
+}  // namespace
+
+int quiz_command(const problem::Problem& problem, const Words& words) {
+  const QuizRequest request =
+      quiz_request(std::string(problem.title), fmt::format("dsys {} quiz", problem.name), words);
+  screen::Terminal terminal;
+  if (!request.anki.empty())
+    return finished(terminal, write_cards({&problem}, request.anki, terminal));
+  return finished(terminal, quiz(problem, request.options, terminal));
+}
+
+int mixed_quiz_command(std::span<const PlannedProblem> problems, const Words& words) {
+  const QuizRequest request = quiz_request("all problems", "dsys quiz", words);
+  screen::Terminal terminal;
+  if (!request.anki.empty())
+    return finished(terminal, write_cards(course_of(problems), request.anki, terminal));
+  return finished(terminal, mixed_quiz(problems, request.options, terminal));
 }
 
 }  // namespace dsys::cli

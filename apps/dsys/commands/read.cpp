@@ -1,10 +1,12 @@
-#include "apps/dsys/commands/read.hpp"
-
+// `dsys PROBLEM read` and `dsys read interview`: print a study reading.
 #include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/problem.hpp"
+#include "common/study/interview/texts.hpp"
+#include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/markdown.hpp"
 #include "common/terminal/markdown_sections.hpp"
@@ -22,6 +24,12 @@
 
 namespace dsys::cli {
 namespace {
+
+struct ReadOptions {
+  std::string section;  // empty: all
+  bool list = false;
+  bool plain = false;  // neither colour nor box characters nor a pager
+};
 
 std::span<const study::Section> section_named(std::string_view name,
                                               std::span<const study::Section> sections,
@@ -74,8 +82,8 @@ std::string rendered(std::string_view text, bool plain, const screen::Terminal& 
   return out;
 }
 
-}  // namespace
-
+// Long text goes through the pager unless `plain` is set. Returns roughly how much of it was read,
+// from 0 to 1.
 double show_markdown(std::string_view markdown, bool plain, screen::Terminal& terminal) {
   const std::string text = rendered(markdown, plain, terminal);
   const auto lines = static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n'));
@@ -111,6 +119,30 @@ int read_study_text(const problem::Problem& problem, const ReadOptions& options,
     }
   });
   return exit_fine;
+}
+
+}  // namespace
+
+int read_command(const problem::Problem& problem, const Words& words) {
+  OptionParser parser(fmt::format("Prints the study reading of {}.", problem.title));
+  ReadOptions options;
+  parser.add_option("--section", "NAME", options.section, "one section, by the start of its head");
+  parser.add_flag("--list", options.list, "list the sections");
+  parser.add_flag("--plain", options.plain, "no colour, no box characters, no pager");
+  parser.parse(fmt::format("dsys {} read", problem.name), words);
+  screen::Terminal terminal;
+  return finished(terminal, read_study_text(problem, options, terminal));
+}
+
+int read_interview_command(const Words& words) {
+  OptionParser parser(
+      "Prints one page on the order of a design interview, the same for all problems.");
+  bool plain = false;
+  parser.add_flag("--plain", plain, "no colour, no box characters, no pager");
+  parser.parse("dsys read interview", words);
+  screen::Terminal terminal;
+  show_markdown(text_of(interview::embedded_files, "order.md"), plain, terminal);
+  return finished(terminal, exit_fine);
 }
 
 }  // namespace dsys::cli

@@ -3,13 +3,17 @@
 #include "apps/dsys/engine_commands/run_printer.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
+#include "common/engines/catalog.hpp"
+#include "common/engines/run.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/narration/verdict_printer.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
+#include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 

@@ -1,14 +1,15 @@
 #include "apps/dsys/engine_commands/engine_commands.hpp"
 
-#include "apps/dsys/commands/break.hpp"
-#include "apps/dsys/commands/demo.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/engines/catalog.hpp"
-#include "common/engines/engine_options.hpp"
-#include "common/terminal/terminal.hpp"
+#include "common/engines/engine.hpp"
+#include "common/net/failure.hpp"
+#include "common/problem/problem.hpp"
 
 #include <algorithm>
 #include <csignal>
+#include <functional>
+#include <string_view>
 #include <utility>
 
 namespace dsys::live {

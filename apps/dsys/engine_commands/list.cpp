@@ -1,9 +1,13 @@
 #include "apps/dsys/engine_commands/engine_commands.hpp"
 #include "apps/dsys/engine_commands/run_printer.hpp"
 #include "common/core/exit_status.hpp"
+#include "common/core/node_id.hpp"
+#include "common/engines/catalog.hpp"
 #include "common/narration/run_report.hpp"
-#include "common/problem/problem.hpp"
+#include "common/properties/property.hpp"
+#include "common/simulator/scenario.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,9 +1,12 @@
 #include "apps/dsys/engine_commands/live_story.hpp"
 
-#include "common/core/text.hpp"
 #include "common/narration/story_printer.hpp"
+#include "common/trace/event.hpp"
 
 #include <fmt/format.h>
+
+#include <cstddef>
+#include <string>
 
 namespace dsys::live {
 

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "common/narration/lanes.hpp"
-#include "common/narration/output_form.hpp"
 #include "common/terminal/terminal.hpp"
 
+#include <cstddef>
 #include <deque>
 #include <map>
 #include <optional>

@@ -1,17 +1,19 @@
 #include "apps/dsys/engine_commands/run_printer.hpp"
 
 #include "apps/dsys/engine_commands/live_story.hpp"
+#include "common/engines/catalog.hpp"
+#include "common/engines/systems.hpp"
 #include "common/narration/lanes.hpp"
-#include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
-#include "common/problem/problem.hpp"
+#include "common/net/address.hpp"
 #include "common/terminal/progress_bar.hpp"
-#include "common/terminal/terminal.hpp"
+#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 

@@ -1,6 +1,7 @@
 // A run on the screen, line by line as it happens: what `demo` and `break` share.
 #pragma once
 
+#include "common/engines/catalog.hpp"
 #include "common/engines/run.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/problem/problem.hpp"

@@ -1,7 +1,6 @@
 #include "apps/dsys/output/check_progress.hpp"
 
-#include "common/problem/implementation_choice.hpp"
-#include "common/problem/problem.hpp"
+#include "apps/dsys/commands/check.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 // another.
 #pragma once
 
-#include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/commands/check.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
 #include "common/terminal/progress_bar.hpp"

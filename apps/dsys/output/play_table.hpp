@@ -1,10 +1,11 @@
 // A game of `play` and the words by which it is played, in a terminal or from a page.
 #pragma once
 
-#include "apps/dsys/commands/play.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/play.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <string>
 #include <string_view>
@@ -15,6 +16,19 @@ namespace dsys::cli {
 constexpr std::string_view how_it_is_judged =
     "A guarantee counts as broken once messages or reports show it, which may be some moves after "
     "the harm is done.";
+
+struct PlayOptions {
+  std::string search;  // empty: the flaw's, or the first
+  std::string flaw;    // that is to be broken; empty: `implementation` plays
+  std::string implementation = "reference";
+  std::string choices;     // that are made first: 3,1,2
+  bool any_fault = false;  // beyond the bounds of the search
+  std::string save;        // a file for the way
+  bool list = false;
+  bool web = false;
+  bool json = false;
+  page::Pictures pictures;
+};
 
 // Where a game is played, and by whom.
 struct Setting {

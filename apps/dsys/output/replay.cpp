@@ -11,9 +11,9 @@
 #include "common/node_protocol/value_reader.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/problem/implementation_choice.hpp"
-#include "common/problem/problem.hpp"
-#include "common/terminal/terminal.hpp"
+#include "common/trace/value_text.hpp"
 #include "common/visualizer/diagrams.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <fmt/format.h>
 

@@ -3,6 +3,7 @@
 
 #include "common/problem/problem.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <string>
 
