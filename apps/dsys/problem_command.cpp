@@ -1,13 +1,10 @@
 #include "apps/dsys/problem_command.hpp"
 
 #include "apps/dsys/commands/commands.hpp"
-#include "apps/dsys/live_verbs.hpp"
-#include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/run_options.hpp"
 #include "apps/dsys/usage.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/problem/problem.hpp"
 
 #include <fmt/format.h>
 

@@ -1,12 +1,10 @@
 #include "apps/dsys/problem_lookup.hpp"
 
-#include "apps/dsys/planned_problem.hpp"
 #include "apps/dsys/problem_aliases.hpp"
 #include "apps/dsys/problem_command.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/problem/problem.hpp"
 #include "common/study/interview/course.hpp"
 
 #include <fmt/format.h>

@@ -1,6 +1,5 @@
 #include "apps/dsys/usage.hpp"
 
-#include "apps/dsys/option_parser.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 

@@ -9,6 +9,7 @@
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/narration/counterexample_printer.hpp"
 #include "common/narration/flaw_story.hpp"
@@ -22,7 +23,6 @@
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 #include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/record_run.hpp"
 #include "common/visualizer/recording.hpp"
@@ -58,19 +58,9 @@ std::string exposures_text(const check::Flaw& flaw) {
 
 int list_flaws(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
   if (json) {
-    std::vector<std::string> rows;
-    for (const check::Flaw& flaw : problem.flaws) {
-      std::vector<std::string> exposures;
-      for (const check::Exposure& one : flaw.exposures) {
-        exposures.push_back(fmt::format(R"({{"property":{},"scenario":{},"seed":{}}})",
-                                        json_quoted(one.property), json_quoted(one.scenario),
-                                        one.seed));
-      }
-      rows.push_back(fmt::format(R"({{"id":{},"story":{},"breaks":{}}})", json_quoted(flaw.id),
-                                 json_quoted(flaw.story), story::json_array(exposures)));
-    }
-    terminal.line(fmt::format(R"({{"problem":{},"flaws":{}}})", json_quoted(problem.name),
-                              story::json_array(rows)));
+    const Json flaws = Json::array_of(
+        problem.flaws, [](const check::Flaw& flaw) { return flaw_json(flaw, flaw.exposures); });
+    terminal.line(Json{{"problem", problem.name}, {"flaws", flaws}}.dump());
     return exit_fine;
   }
   terminal.line(
@@ -164,20 +154,22 @@ void print_reference(const problem::Problem& problem, const problem::Recording& 
 
 using Told = std::optional<story::FlawStory>;
 
-std::string told_member(const Told& told) {
-  return R"("told":)" + (told ? story::flaw_story_json(*told) : "null");
+Json told_json(const Told& told) {
+  return told ? story::flaw_story_json(*told) : Json();
 }
 
 void print_json(const check::Flaw& flaw, const check::Exposure& exposure,
                 const problem::Recording& flawed, const problem::Recording& reference,
                 const Told& told, screen::Terminal& terminal) {
-  terminal.line(fmt::format(
-      R"({{"flaw":{},"story":{},"scenario":{},"seed":{},"verdict":{},"reference":{},{},)"
-      R"("trace":{}}})",
-      json_quoted(flaw.id), json_quoted(flaw.story), json_quoted(exposure.scenario), exposure.seed,
-      story::verdict_json(flawed.result.verdicts[0]),
-      story::verdict_json(reference.result.verdicts[0]), told_member(told),
-      story::trace_json(flawed.entries)));
+  const Json document = {{"flaw", flaw.id},
+                         {"story", flaw.story},
+                         {"scenario", exposure.scenario},
+                         {"seed", exposure.seed},
+                         {"verdict", story::verdict_json(flawed.result.verdicts[0])},
+                         {"reference", story::verdict_json(reference.result.verdicts[0])},
+                         {"told", told_json(told)},
+                         {"trace", story::trace_json(flawed.entries)}};
+  terminal.line(document.dump());
 }
 
 void print_flaw_head(const problem::Problem& problem, const check::Flaw& flaw,
@@ -239,10 +231,12 @@ int break_by_search(const problem::Problem& problem, const check::Flaw& flaw,
                                     .steps = found.path.steps});
   }
   if (options.json) {
-    terminal.line(fmt::format(
-        R"({{"flaw":{},"story":{},{},"verdict":{},{},"trace":{}}})", json_quoted(flaw.id),
-        json_quoted(flaw.story), story::exploration_members(exploration, found),
-        story::verdict_json(verdict), told_member(told), story::trace_json(found.path.entries)));
+    Json document = {{"flaw", flaw.id}, {"story", flaw.story}};
+    document.update(story::exploration_members(exploration, found));
+    document.update({{"verdict", story::verdict_json(verdict)},
+                     {"told", told_json(told)},
+                     {"trace", story::trace_json(found.path.entries)}});
+    terminal.line(document.dump());
     return exit_violation;
   }
   terminal.line(terminal.styled(screen::Style::strong, flaw.id));
@@ -429,6 +423,14 @@ int break_command(const problem::Problem& problem, const LiveVerbs* live, const 
   if (!options.save.empty()) refuse_on_engine("save");
   return finished(terminal,
                   EngineWords::built_in(live).break_flaw(engine.options, options, terminal));
+}
+
+Json flaw_json(const check::Flaw& flaw, std::span<const check::Exposure> exposures) {
+  Json breaks = Json::array();
+  for (const check::Exposure& one : exposures) {
+    breaks.push_back({{"property", one.property}, {"scenario", one.scenario}, {"seed", one.seed}});
+  }
+  return {{"id", flaw.id}, {"story", flaw.story}, {"breaks", breaks}};
 }
 
 }  // namespace dsys::cli

@@ -1,9 +1,12 @@
 // What the simulated `break` shares with the `break` that runs on a real system.
 #pragma once
 
+#include "common/formats/json.hpp"
 #include "common/narration/output_form.hpp"
+#include "common/properties/flaw.hpp"
 
 #include <optional>
+#include <span>
 #include <string>
 
 namespace dsys::cli {
@@ -20,5 +23,8 @@ struct BreakOptions {
   story::LaneChoice lanes = story::LaneChoice::by_screen;  // of its story
   bool json = false;
 };
+
+// One element of "flaws" in the output of `break --json`.
+Json flaw_json(const check::Flaw& flaw, std::span<const check::Exposure> exposures);
 
 }  // namespace dsys::cli

@@ -10,11 +10,11 @@
 #include "common/core/exit_status.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/narration/counterexample_printer.hpp"
 #include "common/narration/failure_summary.hpp"
 #include "common/narration/fault_sweep_report.hpp"
-#include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/narration/shrunk_run.hpp"
 #include "common/os/parallel_for.hpp"
@@ -22,7 +22,6 @@
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 #include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/recording.hpp"
 
@@ -129,24 +128,15 @@ void print_sweep(const problem::Problem& problem, const Sweep& sweep, const Chec
   story::print_breakdown(problem, *sweep.first, options.implementation, terminal);
 }
 
-std::string counts_json(const std::map<std::string_view, std::uint64_t>& counts) {
-  std::string members;
-  for (const auto& [id, seeds] : counts) {
-    members += fmt::format("{}{}:{}", members.empty() ? "" : ",", json_quoted(id), seeds);
-  }
-  return "{" + members + "}";
-}
-
-std::string sweep_json(const problem::Problem& problem, const Sweep& sweep,
-                       const CheckOptions& options) {
-  const std::string first = sweep.first ? std::to_string(sweep.first->run.seed) : "null";
-  return fmt::format(
-      R"({{"name":{},"id":{},"events":{},"broken_seeds":{},"first_broken_seed":{},{},)"
-      R"("seen":{},"not_judged":{}}})",
-      json_quoted(sweep.scenario->name), json_quoted(sweep.scenario->id), sweep.events,
-      sweep.broken_seeds, first,
-      story::breakdown_members(problem, sweep.first, options.implementation),
-      counts_json(sweep.seen), counts_json(sweep.not_judged));
+Json sweep_json(const problem::Problem& problem, const Sweep& sweep, const CheckOptions& options) {
+  Json json = {{"name", sweep.scenario->name},
+               {"id", sweep.scenario->id},
+               {"events", sweep.events},
+               {"broken_seeds", sweep.broken_seeds},
+               {"first_broken_seed", sweep.first ? Json(sweep.first->run.seed) : Json()}};
+  json.update(story::breakdown_members(problem, sweep.first, options.implementation));
+  json.update({{"seen", sweep.seen}, {"not_judged", sweep.not_judged}});
+  return json;
 }
 
 std::vector<const sim::Scenario*> chosen_scenarios(const problem::Problem& problem,
@@ -247,9 +237,9 @@ page::Sight sight_of_breakdown(const problem::Problem& problem,
 
 struct Findings {
   bool violation = false;
-  std::vector<std::string> scenarios;     // as JSON
-  std::vector<std::string> every_fault;   // as JSON
-  std::vector<std::string> explorations;  // as JSON
+  Json scenarios = Json::array();
+  Json every_fault = Json::array();
+  Json explorations = Json::array();
   std::uint64_t states = 0;
   std::uint64_t transitions = 0;
   std::vector<story::Breakdown> breakdowns;
@@ -347,8 +337,9 @@ void check_orders(const problem::Problem& problem, const problem::Implementation
                                       .steps = result.path.steps});
     }
     if (options.json) {
-      findings.explorations.push_back(fmt::format(
-          R"({{{},"seconds":{:.3f}}})", story::exploration_members(*one, result), time.count()));
+      Json json = story::exploration_members(*one, result);
+      json["seconds"] = Json::fixed(time.count(), 3);
+      findings.explorations.push_back(std::move(json));
     } else {
       print_explored(problem, *one, result, time.count(), options, terminal);
     }
@@ -366,14 +357,18 @@ Findings checked_by(const problem::Problem& problem, const problem::Implementati
   }
   check_orders(problem, choice, options, findings, terminal);
   if (options.json) {
-    terminal.line(fmt::format(
-        R"({{"problem":{},"implementation":{},"first_seed":{},"seeds":{},"violation":{},)"
-        R"("states":{},"transitions":{},"scenarios":{},"every_fault":{},"explorations":{}}})",
-        json_quoted(problem.name), json_quoted(options.implementation), options.first_seed,
-        options.runs_seeds && !options.every_fault ? options.seeds : 0,
-        findings.violation ? "true" : "false", findings.states, findings.transitions,
-        story::json_array(findings.scenarios), story::json_array(findings.every_fault),
-        story::json_array(findings.explorations)));
+    const Json document = {
+        {"problem", problem.name},
+        {"implementation", options.implementation},
+        {"first_seed", options.first_seed},
+        {"seeds", options.runs_seeds && !options.every_fault ? options.seeds : 0},
+        {"violation", findings.violation},
+        {"states", findings.states},
+        {"transitions", findings.transitions},
+        {"scenarios", findings.scenarios},
+        {"every_fault", findings.every_fault},
+        {"explorations", findings.explorations}};
+    terminal.line(document.dump());
   }
   return findings;
 }

@@ -12,6 +12,7 @@
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/narration/lanes.hpp"
 #include "common/narration/story_printer.hpp"
 #include "common/narration/verdict_printer.hpp"
@@ -21,7 +22,6 @@
 #include "common/terminal/output_file.hpp"
 #include "common/terminal/paging.hpp"
 #include "common/terminal/progress_bar.hpp"
-#include "common/trace/value_text.hpp"
 #include "common/visualizer/diagrams.hpp"
 
 #include <fmt/format.h>
@@ -106,13 +106,14 @@ class Showing final : public Observer {
 
   // One line; what is known only at the end stands behind the trace.
   check::RunResult as_document() {
-    terminal_.part(
-        fmt::format(R"({{"problem":{},"scenario":{},"scenario_id":{},"seed":{},"nodes":{},)"
-                    R"("implementation":{},{}"trace":[)",
-                    json_quoted(problem_.name), json_quoted(chosen_.scenario->name),
-                    json_quoted(chosen_.scenario->id), options_.run.seed,
-                    options_.run.nodes.value_or(chosen_.scenario->nodes),
-                    json_quoted(chosen_.implementation.word()), options_.engine_json));
+    Json head = {{"problem", problem_.name},
+                 {"scenario", chosen_.scenario->name},
+                 {"scenario_id", chosen_.scenario->id},
+                 {"seed", options_.run.seed},
+                 {"nodes", options_.run.nodes.value_or(chosen_.scenario->nodes)},
+                 {"implementation", chosen_.implementation.word()}};
+    if (options_.on_engine) head["engine"] = options_.engine_json;
+    terminal_.part(head.dump_head("trace"));
     // An engine may fail half way, and half a document is of no use.
     std::string held;
     print_ = [this, &held, comma = ""](const trace::Entry& entry) mutable {
@@ -125,15 +126,13 @@ class Showing final : public Observer {
     const check::RunResult& result = recording.result;
     const std::string answer = answer_of_run();
     terminal_.part(held);
-    std::vector<std::string> verdicts;
-    for (const check::Verdict& one : result.verdicts) verdicts.push_back(story::verdict_json(one));
-    terminal_.line(fmt::format(
-        R"(],"script":{},"without":{},"events":{},"time_ns":{},"violation":{},"failure":{},)"
-        R"({}"verdicts":{}}})",
-        story::texts_json(result.script), story::texts_json(options_.run.absent), result.events,
-        result.ending.time.count(), !result.is_fine(), story::failure_json(result.failure),
-        answer.empty() ? "" : fmt::format(R"("answer":{},)", json_quoted(answer)),
-        story::json_array(verdicts)));
+    Json tail = {
+        {"script", result.script},        {"without", options_.run.absent},
+        {"events", result.events},        {"time_ns", result.ending.time.count()},
+        {"violation", !result.is_fine()}, {"failure", story::failure_json(result.failure)}};
+    if (!answer.empty()) tail["answer"] = answer;
+    tail["verdicts"] = Json::array_of(result.verdicts, story::verdict_json);
+    terminal_.line(tail.dump_tail());
     return result;
   }
 
@@ -141,12 +140,11 @@ class Showing final : public Observer {
     print_ = [this](const trace::Entry& entry) { terminal_.line(trace::json_line(entry)); };
     check::RunResult result = run().result;
     if (result.failure) {
-      terminal_.line(fmt::format(R"({{"event":"failure","failure":{}}})",
-                                 story::failure_json(result.failure)));
+      terminal_.line(
+          Json{{"event", "failure"}, {"failure", story::failure_json(result.failure)}}.dump());
     }
     for (const check::Verdict& one : result.verdicts) {
-      terminal_.line(
-          fmt::format(R"({{"event":"verdict","verdict":{}}})", story::verdict_json(one)));
+      terminal_.line(Json{{"event", "verdict"}, {"verdict", story::verdict_json(one)}}.dump());
     }
     return result;
   }

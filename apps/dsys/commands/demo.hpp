@@ -1,6 +1,7 @@
 // What the simulated `demo` shares with the `demo` that runs on a real system.
 #pragma once
 
+#include "common/formats/json.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/problem/implementation_choice.hpp"
@@ -8,7 +9,6 @@
 #include "common/terminal/terminal.hpp"
 
 #include <functional>
-#include <string>
 
 namespace dsys::cli {
 
@@ -25,8 +25,8 @@ struct DemoOptions : story::RunSpec {
   bool metrics = false;  // nothing but these
   bool json = false;
   std::function<problem::Recording(const problem::RunRequest& request)>
-      on_engine{};            // none: in the simulator
-  std::string engine_json{};  // the engine's member of the document, with a comma
+      on_engine{};     // none: in the simulator
+  Json engine_json{};  // with `on_engine`: the "engine" member of the JSON output
 };
 
 int demo(const problem::Problem& problem, DemoOptions options, screen::Terminal& terminal);

@@ -2,11 +2,10 @@
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
 #include "common/engines/systems.hpp"
-#include "common/narration/run_report.hpp"
+#include "common/formats/json.hpp"
 #include "common/net/failure.hpp"
 #include "common/net/run_resources.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 
@@ -14,7 +13,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace dsys::live {
 namespace {
@@ -44,13 +42,14 @@ Finding examine(const System& system) {
   return finding;
 }
 
-std::string finding_json(const Finding& finding) {
-  const auto text = [](const std::string& one) { return one.empty() ? "null" : json_quoted(one); };
+Json finding_json(const Finding& finding) {
   const Installation found = finding.found.value_or(Installation{});
-  return fmt::format(
-      R"({{"name":{},"found":{},"version":{},"place":{},"trouble":{},"install":{}}})",
-      json_quoted(finding.system.name), finding.found.has_value(), text(found.version),
-      text(found.place), text(finding.trouble), json_quoted(finding.system.install));
+  return {{"name", finding.system.name},
+          {"found", finding.found.has_value()},
+          {"version", Json::string_or_null(found.version)},
+          {"place", Json::string_or_null(found.place)},
+          {"trouble", Json::string_or_null(finding.trouble)},
+          {"install", finding.system.install}};
 }
 
 void print_finding(const Finding& finding, screen::Terminal& terminal) {
@@ -77,12 +76,12 @@ void print_finding(const Finding& finding, screen::Terminal& terminal) {
 
 int doctor(bool json, screen::Terminal& terminal) {
   return status_of([&] {
-    std::vector<std::string> rows;
+    Json rows = Json::array();
     for (const System& system : systems()) {
       const Finding finding = examine(system);
       json ? rows.push_back(finding_json(finding)) : print_finding(finding, terminal);
     }
-    terminal.line(json ? fmt::format(R"({{"engines":{}}})", story::json_array(rows))
+    terminal.line(json ? Json{{"engines", rows}}.dump()
                        : "\nAll else, grades too, runs in the simulator and needs none of these.");
     return exit_fine;
   });

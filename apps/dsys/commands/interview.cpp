@@ -7,6 +7,7 @@
 #include "common/core/exit_status.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/os/text_file.hpp"
 #include "common/problem/problem.hpp"
 #include "common/study/interview/candidate.hpp"
@@ -57,9 +58,9 @@ struct InterviewOptions {
 
 // --- JSON ---
 
-OrderedJson points_heard(const interview::Exchange& exchange,
-                         std::initializer_list<interview::Heard> ways) {
-  OrderedJson numbers = OrderedJson::array();
+Json points_heard(const interview::Exchange& exchange,
+                  std::initializer_list<interview::Heard> ways) {
+  Json numbers = Json::array();
   for (std::size_t i = 0; i < exchange.marks.size(); ++i) {
     if (std::find(ways.begin(), ways.end(), exchange.marks[i].heard) != ways.end()) {
       numbers.push_back(i + 1);
@@ -68,9 +69,9 @@ OrderedJson points_heard(const interview::Exchange& exchange,
   return numbers;
 }
 
-OrderedJson played_part_json(const interview::PlayedPart& part, interview::Level level) {
+Json played_part_json(const interview::PlayedPart& part, interview::Level level) {
   using interview::Heard;
-  OrderedJson questions = OrderedJson::array();
+  Json questions = Json::array();
   for (const interview::Exchange& one : part.exchanges) {
     questions.push_back(
         {{"text", one.question->text},
@@ -85,19 +86,14 @@ OrderedJson played_part_json(const interview::PlayedPart& part, interview::Level
           {"questions", questions}};
 }
 
-OrderedJson interview_json(const interview::Record& record,
-                           const study::ProblemProgress& progress) {
+Json interview_json(const interview::Record& record, const study::ProblemProgress& progress) {
   const auto level = sounds_like(record);
-  OrderedJson document = {{"problem", record.problem},
-                          {"level", name_of(record.level)},
-                          {"points", record.score().points},
-                          {"of", record.score().of},
-                          {"finished", !record.broken_off},
-                          {"sounds_like", level ? OrderedJson(name_of(*level)) : OrderedJson()},
-                          {"remarks", remarks_on(record)},
-                          {"parts", OrderedJson::array()},
-                          {"judged", OrderedJson::array()},
-                          {"next", OrderedJson::array()}};
+  Json document = {
+      {"problem", record.problem},       {"level", name_of(record.level)},
+      {"points", record.score().points}, {"of", record.score().of},
+      {"finished", !record.broken_off},  {"sounds_like", level ? Json(name_of(*level)) : Json()},
+      {"remarks", remarks_on(record)},   {"parts", Json::array()},
+      {"judged", Json::array()},         {"next", Json::array()}};
   for (const interview::PlayedPart& part : record.parts) {
     document["parts"].push_back(played_part_json(part, record.level));
   }

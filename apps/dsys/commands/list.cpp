@@ -7,7 +7,7 @@
 #include "apps/dsys/run_options.hpp"
 #include "apps/dsys/scenario_file.hpp"
 #include "common/core/exit_status.hpp"
-#include "common/narration/run_report.hpp"
+#include "common/formats/json.hpp"
 #include "common/problem/problem.hpp"
 #include "common/problem/scenario_text.hpp"
 #include "common/study/interview/course.hpp"
@@ -16,7 +16,6 @@
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 
@@ -24,7 +23,6 @@
 #include <cstdio>
 #include <span>
 #include <string>
-#include <vector>
 
 namespace dsys::cli {
 namespace {
@@ -53,12 +51,11 @@ void print_problems(std::span<const PlannedProblem> problems, screen::Terminal& 
 
 int list_problems(std::span<const PlannedProblem> problems, bool json, screen::Terminal& terminal) {
   if (json) {
-    std::vector<std::string> rows;
+    Json rows = Json::array();
     for (const PlannedProblem& one : problems) {
-      rows.push_back(fmt::format(R"({{"name":{},"title":{},"available":true}})",
-                                 json_quoted(one.name), json_quoted(one.title)));
+      rows.push_back({{"name", one.name}, {"title", one.title}, {"available", true}});
     }
-    terminal.line(fmt::format(R"({{"problems":{}}})", story::json_array(rows)));
+    terminal.line(Json{{"problems", rows}}.dump());
     return exit_fine;
   }
   terminal.line(

@@ -9,7 +9,6 @@
 #include "common/os/os.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/problem/implementation_choice.hpp"
-#include "common/problem/problem.hpp"
 
 #include <fmt/format.h>
 

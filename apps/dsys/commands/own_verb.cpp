@@ -1,13 +1,10 @@
 #include "apps/dsys/commands/own_verb.hpp"
 
 #include "apps/dsys/commands/commands.hpp"
-#include "apps/dsys/option_parser.hpp"
 #include "common/core/exit_status.hpp"
-#include "common/problem/problem.hpp"
 #include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/paging.hpp"
-#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 

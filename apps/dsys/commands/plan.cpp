@@ -9,6 +9,7 @@
 #include "common/core/exit_status.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/problem/problem.hpp"
 #include "common/study/interview/voice.hpp"
 #include "common/study/progress_tracking.hpp"
@@ -28,16 +29,15 @@
 namespace dsys::cli {
 namespace {
 
-OrderedJson plan_json(const interview::Plan& plan) {
-  OrderedJson evenings = OrderedJson::array();
+Json plan_json(const interview::Plan& plan) {
+  Json evenings = Json::array();
   for (const interview::Evening& evening : plan.evenings) {
-    OrderedJson tasks = OrderedJson::array();
+    Json tasks = Json::array();
     for (const interview::Task& task : evening.tasks) {
-      tasks.push_back(
-          {{"kind", task.kind},
-           {"problem", task.problem.empty() ? OrderedJson() : OrderedJson(task.problem)},
-           {"command", task.command},
-           {"minutes", task.minutes}});
+      tasks.push_back({{"kind", task.kind},
+                       {"problem", Json::string_or_null(task.problem)},
+                       {"command", task.command},
+                       {"minutes", task.minutes}});
     }
     evenings.push_back({{"minutes", evening.minutes()}, {"tasks", tasks}});
   }

@@ -7,6 +7,7 @@
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/os/signals.hpp"
@@ -14,7 +15,6 @@
 #include "common/terminal/colors.hpp"
 #include "common/terminal/output_file.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 #include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/export.hpp"
 #include "common/visualizer/play_server.hpp"
@@ -39,14 +39,13 @@ namespace dsys::cli {
 namespace {
 
 int list_games(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
-  std::vector<std::string> rows;
+  Json rows = Json::array();
   for (const search::Exploration& search : problem.explorations) {
     std::vector<std::string> flaws;
     for (const check::Flaw& flaw : problem.flaws) {
       if (flaw.exploration == search.name) flaws.emplace_back(flaw.name());
     }
-    rows.push_back(fmt::format(R"({{"name":{},"title":{},"flaws":{}}})", json_quoted(search.name),
-                               json_quoted(search.title), story::texts_json(flaws)));
+    rows.push_back({{"name", search.name}, {"title", search.title}, {"flaws", flaws}});
     if (json) continue;
     terminal.line(terminal.styled(screen::Style::strong, search.name));
     terminal.paragraph(search.title, 4);
@@ -54,8 +53,7 @@ int list_games(const problem::Problem& problem, bool json, screen::Terminal& ter
       terminal.labelled("    --break ", fmt::format("{}", fmt::join(flaws, ", ")));
   }
   terminal.line(json
-                    ? fmt::format(R"({{"problem":{},"searches":{}}})", json_quoted(problem.name),
-                                  story::json_array(rows))
+                    ? Json{{"problem", problem.name}, {"searches", rows}}.dump()
                     : fmt::format("\nPlay one: dsys {0} play SEARCH, or dsys {0} play --break FLAW",
                                   problem.name));
   return exit_fine;
@@ -198,9 +196,10 @@ void play_in_browser(PlayTable& table, screen::Terminal& terminal) {
     const bool goes_on = !table.game().choices().empty() && !table.has_ended();
     const std::string next =
         fmt::format("Move {}: what happens next?", table.game().chosen().size() + 1);
-    return fmt::format(R"({{"head":{},"said":{},"choices":{},"has_ended":{}}})",
-                       json_quoted(goes_on ? next : table.outcome()), story::texts_json(said),
-                       story::texts_json(sentences_of(table.game())), table.has_ended());
+    return Json{{"head", goes_on ? next : table.outcome()},
+                {"said", said},
+                {"choices", sentences_of(table.game())},
+                {"has_ended", table.has_ended()}};
   };
   page::serve({.page = [&] { return page::html_of(table.album(), game_json({})); },
                .post =
@@ -215,24 +214,24 @@ void play_in_browser(PlayTable& table, screen::Terminal& terminal) {
               });
 }
 
-std::string play_json(const PlayTable& table) {
+Json play_json(const PlayTable& table) {
   const page::Play& game = table.game();
-  return fmt::format(
-      R"({{"problem":{},"exploration":{},"implementation":{},"par":{},"chosen":[{}],"steps":{},)"
-      R"("broken":{},"mistake":{},"choices":{},"replay":{}}})",
-      json_quoted(table.setting().problem.name), json_quoted(table.search().name),
-      json_quoted(table.setting().implementation.word()),
-      game.par() == 0 ? "null" : std::to_string(game.par()), fmt::join(game.chosen(), ","),
-      story::json_array(game.steps()),
-      game.film().is_broken ? json_quoted(game.film().point) : "null",
-      game.mistake() ? json_quoted(game.mistake()->text) : "null",
-      story::texts_json(sentences_of(game)), json_quoted(table.command()));
+  return {{"problem", table.setting().problem.name},
+          {"exploration", table.search().name},
+          {"implementation", table.setting().implementation.word()},
+          {"par", game.par() == 0 ? Json() : Json(game.par())},
+          {"chosen", game.chosen()},
+          {"steps", Json::array_of(game.steps(), Json::raw)},
+          {"broken", game.film().is_broken ? Json(game.film().point) : Json()},
+          {"mistake", game.mistake() ? Json(game.mistake()->text) : Json()},
+          {"choices", sentences_of(game)},
+          {"replay", table.command()}};
 }
 
 int play_at(PlayTable& table, const PlayOptions& options, screen::Terminal& terminal) {
   table.choose_all(options.choices);
   if (options.json) {
-    terminal.line(play_json(table));
+    terminal.line(play_json(table).dump());
   } else if (!options.pictures.are_printed()) {
     options.web ? play_in_browser(table, terminal) : play_in_terminal(table, terminal);
     terminal.line();
@@ -272,8 +271,7 @@ int play(const problem::Problem& problem, const PlayOptions& options, screen::Te
     terminal.finish();
     const check::RunFailure failure = check::failure_of(error);
     if (!options.json) story::print_failure(failure, terminal);
-    if (options.json)
-      terminal.line(fmt::format(R"({{"failure":{}}})", story::failure_json(failure)));
+    if (options.json) terminal.line(Json{{"failure", story::failure_json(failure)}}.dump());
     return exit_violation;
   }
 }

@@ -4,13 +4,12 @@
 #include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/planned_problem.hpp"
 #include "common/core/exit_status.hpp"
-#include "common/narration/run_report.hpp"
+#include "common/formats/json.hpp"
 #include "common/problem/problem.hpp"
 #include "common/study/interview/course.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 
@@ -18,7 +17,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace dsys::cli {
 namespace {
@@ -28,45 +26,46 @@ study::ProblemProgress progress_of(const study::Progress& all, std::string_view 
   return found == all.end() ? study::ProblemProgress{} : found->second;
 }
 
-std::string score_json(const std::optional<study::Score>& score) {
-  if (!score) return "null";
-  return fmt::format(R"({{"points":{},"of":{}}})", score->points, score->of);
+Json score_json(const std::optional<study::Score>& score) {
+  if (!score) return nullptr;
+  return {{"points", score->points}, {"of", score->of}};
 }
 
-std::string interview_progress_json(const study::PartResults& results) {
+Json interview_progress_json(const study::PartResults& results) {
   const auto score = interview::interview_score(results);
-  if (!score) return "null";
-  const std::string_view weakest = interview::weakest_part(results);
-  return fmt::format(R"({{"points":{},"of":{},"parts":{},"weakest":{}}})", score->points, score->of,
-                     results.size(), weakest.empty() ? "null" : json_quoted(weakest));
+  if (!score) return nullptr;
+  return {{"points", score->points},
+          {"of", score->of},
+          {"parts", results.size()},
+          {"weakest", Json::string_or_null(interview::weakest_part(results))}};
 }
 
-std::string row_json(const PlannedProblem& planned, const study::ProblemProgress& progress) {
-  std::vector<std::string> read;
-  for (const std::string& head : progress.sections_read) read.push_back(json_quoted(head));
+Json row_json(const PlannedProblem& planned, const study::ProblemProgress& progress) {
   const problem::Problem* const problem = planned.problem == nullptr ? nullptr : &planned.problem();
-  return fmt::format(
-      R"({{"name":{},"title":{},"available":true,"scenarios_seen":{},"flaws_seen":{},"sections":{},)"
-      R"("sections_read":{},"quiz":{},)"
-      R"("grade":{},"stage":{},"stages":{},"interview":{},"next":{}}})",
-      json_quoted(planned.name), json_quoted(planned.title), progress.scenarios_seen.size(),
-      progress.flaws_seen.size(), problem == nullptr ? 0 : study::heads_of(*problem).size(),
-      story::json_array(read),
-      score_json(problem == nullptr ? std::nullopt : study::quiz_score(*problem, progress)),
-      score_json(progress.grade), progress.stage,
-      problem == nullptr ? 0 : problem->rubric.stages.size(),
-      interview_progress_json(progress.interview),
-      json_quoted(problem == nullptr ? "" : study::next_step(*problem, progress)));
+  return {{"name", planned.name},
+          {"title", planned.title},
+          {"available", true},
+          {"scenarios_seen", progress.scenarios_seen.size()},
+          {"flaws_seen", progress.flaws_seen.size()},
+          {"sections", problem == nullptr ? 0 : study::heads_of(*problem).size()},
+          {"sections_read", progress.sections_read},
+          {"quiz",
+           score_json(problem == nullptr ? std::nullopt : study::quiz_score(*problem, progress))},
+          {"grade", score_json(progress.grade)},
+          {"stage", progress.stage},
+          {"stages", problem == nullptr ? 0 : problem->rubric.stages.size()},
+          {"interview", interview_progress_json(progress.interview)},
+          {"next", problem == nullptr ? "" : study::next_step(*problem, progress)}};
 }
 
 int show_progress(std::span<const PlannedProblem> problems, bool json, screen::Terminal& terminal) {
   const study::Progress all = study::known_progress();
   if (json) {
-    std::vector<std::string> rows;
+    Json rows = Json::array();
     for (const PlannedProblem& one : problems) {
       rows.push_back(row_json(one, progress_of(all, one.name)));
     }
-    terminal.line(fmt::format(R"({{"problems":{}}})", story::json_array(rows)));
+    terminal.line(Json{{"problems", rows}}.dump());
     return exit_fine;
   }
   terminal.line(terminal.styled(screen::Style::strong, "Your progress"));

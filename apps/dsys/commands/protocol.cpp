@@ -3,49 +3,35 @@
 #include "apps/dsys/commands/commands.hpp"
 #include "apps/dsys/option_parser.hpp"
 #include "common/core/exit_status.hpp"
-#include "common/narration/run_report.hpp"
+#include "common/formats/json.hpp"
 #include "common/problem/problem.hpp"
 #include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstddef>
-#include <string>
 #include <vector>
 
 namespace dsys::cli {
 namespace {
 
-std::string field_json(const bridge::FieldType& field) {
-  return fmt::format(R"({{"name":{},"type":{},"default":{}}})", json_quoted(field.name),
-                     json_quoted(bridge::text_of(*field.holds)), field.standard);
+Json field_json(const bridge::FieldType& field) {
+  return {{"name", field.name},
+          {"type", bridge::text_of(*field.holds)},
+          {"default", Json::raw(field.standard)}};
 }
 
-std::string group_json(const bridge::TypeGroup& group) {
-  std::vector<std::string> types;
-  for (const bridge::NamedType& type : group.types) {
-    std::vector<std::string> fields;
-    for (const bridge::FieldType& field : type.fields) fields.push_back(field_json(field));
-    types.push_back(fmt::format(R"({{"name":{},"fields":{}}})", json_quoted(type.name),
-                                story::json_array(fields)));
-  }
-  return fmt::format("{}:{}", json_quoted(group.name), story::json_array(types));
+Json type_json(const bridge::NamedType& type) {
+  return {{"name", type.name}, {"fields", Json::array_of(type.fields, field_json)}};
 }
 
-// Their names, which the values on the wire do not carry, for whoever declares them.
-std::string enumerations_json(const std::vector<bridge::TypeGroup>& protocol) {
-  std::vector<std::string> enumerations;
-  for (const Type* const one : bridge::enumerations_in(protocol)) {
-    std::vector<std::string> values;
-    for (const Enumerator& value : one->enumerators) values.push_back(json_quoted(value.name));
-    enumerations.push_back(fmt::format(R"({{"name":{},"values":{}}})", json_quoted(one->name),
-                                       story::json_array(values)));
-  }
-  return R"("enumerations":)" + story::json_array(enumerations);
+// Values on the wire do not carry their enumeration's name, but code that declares them needs it.
+Json enumeration_json(const Type* enumeration) {
+  return {{"name", enumeration->name},
+          {"values", Json::array_of(enumeration->enumerators,
+                                    [](const Enumerator& one) { return one.name; })}};
 }
 
 void print_type(const bridge::NamedType& type, screen::Terminal& terminal) {
@@ -61,12 +47,12 @@ void print_type(const bridge::NamedType& type, screen::Terminal& terminal) {
 int print_protocol(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
   const std::vector<bridge::TypeGroup> protocol = problem.protocol();
   if (json) {
-    std::vector<std::string> groups;
-    groups.reserve(protocol.size());
-    for (const bridge::TypeGroup& group : protocol) groups.push_back(group_json(group));
-    groups.push_back(enumerations_json(protocol));
-    terminal.line(fmt::format(R"({{"problem":{},"role":{},{}}})", json_quoted(problem.name),
-                              json_quoted(problem.role), fmt::join(groups, ",")));
+    Json document = {{"problem", problem.name}, {"role", problem.role}};
+    for (const bridge::TypeGroup& group : protocol) {
+      document[group.name] = Json::array_of(group.types, type_json);
+    }
+    document["enumerations"] = Json::array_of(bridge::enumerations_in(protocol), enumeration_json);
+    terminal.line(document.dump());
     return exit_fine;
   }
   terminal.line(

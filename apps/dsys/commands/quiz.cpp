@@ -10,6 +10,7 @@
 #include "common/core/numbers.hpp"
 #include "common/core/random.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/os/signals.hpp"
 #include "common/os/text_file.hpp"
 #include "common/problem/problem.hpp"
@@ -233,23 +234,22 @@ void print_reading(std::vector<Judged> judged, screen::Terminal& terminal) {
   }
 }
 
-OrderedJson json_of(const study::Answer& answer) {
+Json json_of(const study::Answer& answer) {
   constexpr double exact_max = 1e15;  // a double is exact up to here
   const double* const number = std::get_if<double>(&answer);
   if (number == nullptr) return study::to_string(answer);
   const bool is_whole = std::trunc(*number) == *number && std::abs(*number) < exact_max;
-  return is_whole ? OrderedJson(static_cast<std::int64_t>(*number)) : OrderedJson(*number);
+  return is_whole ? Json(static_cast<std::int64_t>(*number)) : Json(*number);
 }
 
-OrderedJson json_of(const Deck& deck, const std::vector<Judged>& judged) {
-  OrderedJson document = {
-      {"problem", deck.name}, {"score", right_of(judged)}, {"of", judged.size()}};
-  document["questions"] = OrderedJson::array();
+Json json_of(const Deck& deck, const std::vector<Judged>& judged) {
+  Json document = {{"problem", deck.name}, {"score", right_of(judged)}, {"of", judged.size()}};
+  document["questions"] = Json::array();
   for (const Judged& one : judged) {
     const study::Question& question = one.card->question;
     document["questions"].push_back({{"problem", one.card->problem->name},
                                      {"number", question.number},
-                                     {"given", one.given ? json_of(*one.given) : OrderedJson()},
+                                     {"given", one.given ? json_of(*one.given) : Json()},
                                      {"right", one.right},
                                      {"answer", json_of(question.answer)},
                                      {"explanation", question.explanation},

@@ -5,6 +5,7 @@
 #include "common/core/exit_status.hpp"
 #include "common/engines/catalog.hpp"
 #include "common/engines/run.hpp"
+#include "common/formats/json.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/narration/verdict_printer.hpp"
@@ -13,14 +14,12 @@
 #include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace dsys::live {
 namespace {
@@ -30,16 +29,12 @@ constexpr unsigned attempts_max = 3;
 // The reference is watched for so long beyond the time at which the flaw broke.
 constexpr Duration reference_beyond = 2s;
 
-std::string real_flaws_json(const Offer& offer) {
-  std::vector<std::string> rows;
+Json real_flaws_json(const Offer& offer) {
+  Json flaws = Json::array();
   for (const auto& [id, exposure] : offer.engine.flaws) {
-    rows.push_back(fmt::format(
-        R"({{"id":{},"story":{},"breaks":[{{"property":{},"scenario":{},"seed":{}}}]}})",
-        json_quoted(id), json_quoted(find_flaw(offer.problem, id)->story),
-        json_quoted(exposure.property), json_quoted(exposure.scenario), exposure.seed));
+    flaws.push_back(cli::flaw_json(*find_flaw(offer.problem, id), {&exposure, 1}));
   }
-  return fmt::format(R"({{"problem":{},{}"flaws":{}}})", json_quoted(offer.problem.name),
-                     engine_member(offer), story::json_array(rows));
+  return {{"problem", offer.problem.name}, {"engine", engine_json(offer)}, {"flaws", flaws}};
 }
 
 void print_real_flaws(const Offer& offer, screen::Terminal& terminal) {
@@ -112,11 +107,15 @@ struct Comparison {
     }
     const check::Verdict& verdict = flawed.result.verdicts.at(0);
     const check::RunResult reference = run(offer, of_reference(verdict)).result;
-    terminal.line(fmt::format(
-        R"({{"flaw":{},"story":{},"scenario":{},"seed":{},{}"verdict":{},"reference":{},"trace":{}}})",
-        json_quoted(flaw.id), json_quoted(flaw.story), json_quoted(exposure.scenario),
-        exposure.seed, engine_member(offer), story::verdict_json(verdict),
-        story::verdict_json(reference.verdicts.at(0)), story::trace_json(flawed.entries)));
+    const Json document = {{"flaw", flaw.id},
+                           {"story", flaw.story},
+                           {"scenario", exposure.scenario},
+                           {"seed", exposure.seed},
+                           {"engine", engine_json(offer)},
+                           {"verdict", story::verdict_json(verdict)},
+                           {"reference", story::verdict_json(reference.verdicts.at(0))},
+                           {"trace", story::trace_json(flawed.entries)}};
+    terminal.line(document.dump());
     return verdict.is_broken();
   }
 
@@ -167,7 +166,7 @@ struct Comparison {
 
 int break_flaw(const Offer& offer, const cli::BreakOptions& options, screen::Terminal& terminal) {
   if (options.flaw.empty()) {
-    options.json ? terminal.line(real_flaws_json(offer)) : print_real_flaws(offer, terminal);
+    options.json ? terminal.line(real_flaws_json(offer).dump()) : print_real_flaws(offer, terminal);
     return exit_fine;
   }
   const check::Flaw& flaw = problem::flaw_named(offer.problem, options.flaw);

@@ -77,7 +77,7 @@ int demo_for_programs(const Offer& offer, cli::DemoOptions options, screen::Term
   options.on_engine = [&](const problem::RunRequest& request) {
     return run(offer, request, audience);
   };
-  options.engine_json = engine_member(offer);
+  options.engine_json = engine_json(offer);
   return cli::demo(offer.problem, std::move(options), terminal);
 }
 

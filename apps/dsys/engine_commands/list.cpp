@@ -3,11 +3,11 @@
 #include "common/core/exit_status.hpp"
 #include "common/core/node_id.hpp"
 #include "common/engines/catalog.hpp"
+#include "common/formats/json.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/properties/property.hpp"
 #include "common/simulator/scenario.hpp"
 #include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -64,23 +64,24 @@ void print_properties(const Offer& offer, screen::Terminal& terminal) {
   print_set_aside("Not judged", aside, terminal);
 }
 
-std::string offer_json(const Offer& offer) {
-  std::vector<std::string> rows;
+Json offer_json(const Offer& offer) {
+  Json scenarios = Json::array();
   for (const sim::Scenario& one : offer.problem.scenarios) {
     if (!offer.why_not_played(one.name).empty()) continue;
-    rows.push_back(fmt::format(R"({{"id":{},"name":{},"title":{},"length_ns":{}}})",
-                               json_quoted(one.id), json_quoted(one.name), json_quoted(one.title),
-                               one.length.count()));
+    scenarios.push_back({{"id", one.id},
+                         {"name", one.name},
+                         {"title", one.title},
+                         {"length_ns", one.length.count()}});
   }
-  return fmt::format(R"({{"problem":{},{}"scenarios":{}}})", json_quoted(offer.problem.name),
-                     engine_member(offer), story::json_array(rows));
+  return {
+      {"problem", offer.problem.name}, {"engine", engine_json(offer)}, {"scenarios", scenarios}};
 }
 
 }  // namespace
 
 int list(const Offer& offer, bool json, screen::Terminal& terminal) {
   if (json) {
-    terminal.line(offer_json(offer));
+    terminal.line(offer_json(offer).dump());
     return exit_fine;
   }
   const std::string_view name = offer.problem.name;

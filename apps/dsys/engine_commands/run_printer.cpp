@@ -1,13 +1,12 @@
 #include "apps/dsys/engine_commands/run_printer.hpp"
 
 #include "apps/dsys/engine_commands/live_story.hpp"
-#include "common/engines/catalog.hpp"
 #include "common/engines/systems.hpp"
+#include "common/formats/json.hpp"
 #include "common/narration/lanes.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/net/address.hpp"
 #include "common/terminal/progress_bar.hpp"
-#include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -95,7 +94,7 @@ void print_who(const Opening& opening, screen::Terminal& terminal) {
       fmt::format("{} A crash of {} is a kill -9.", opening.who, fmt::join(opening.servers, ", ")));
 }
 
-std::string engine_member(const Offer& offer) {
+Json engine_json(const Offer& offer) {
   std::vector<std::string> not_judged;
   for (const check::Property& property : offer.problem.properties) {
     const check::PropertyText& one = property.text;
@@ -103,10 +102,10 @@ std::string engine_member(const Offer& offer) {
   }
   std::vector<std::string> endpoints;
   for (const net::Address& one : offer.setting.endpoints) endpoints.push_back(one.text);
-  return fmt::format(R"("engine":{{"name":{},"members":{},"endpoints":{},"not_judged":{}}},)",
-                     json_quoted(offer.system.name),
-                     offer.setting.is_own() ? offer.setting.members : 0,
-                     story::texts_json(endpoints), story::texts_json(not_judged));
+  return {{"name", offer.system.name},
+          {"members", offer.setting.is_own() ? offer.setting.members : 0},
+          {"endpoints", endpoints},
+          {"not_judged", not_judged}};
 }
 
 }  // namespace dsys::live

@@ -3,12 +3,12 @@
 
 #include "common/engines/catalog.hpp"
 #include "common/engines/run.hpp"
+#include "common/formats/json.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/problem/problem.hpp"
 #include "common/terminal/terminal.hpp"
 
 #include <functional>
-#include <string>
 
 namespace dsys::live {
 
@@ -24,7 +24,7 @@ check::RunResult tell_run(const Offer& offer, problem::RunRequest request, const
 // Who is who, and what faults do to them.
 void print_who(const Opening& opening, screen::Terminal& terminal);
 
-// `"engine":{...},` for a document.
-std::string engine_member(const Offer& offer);
+// The "engine" member of the JSON output.
+Json engine_json(const Offer& offer);
 
 }  // namespace dsys::live

@@ -4,9 +4,7 @@
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
 #include "common/os/text_file.hpp"
-#include "common/problem/problem.hpp"
 #include "common/study/interview/anki_cards.hpp"
-#include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,5 @@
 #include "apps/dsys/output/check_progress.hpp"
 
-#include "apps/dsys/commands/check.hpp"
-
 #include <fmt/format.h>
 
 #include <cstddef>

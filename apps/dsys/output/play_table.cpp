@@ -6,10 +6,8 @@
 #include "common/formats/statements.hpp"
 #include "common/narration/counterexample_printer.hpp"
 #include "common/os/shell_quoting.hpp"
-#include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/node_states.hpp"
 #include "common/visualizer/record_run.hpp"
-#include "common/visualizer/recording.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

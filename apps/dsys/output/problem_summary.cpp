@@ -2,49 +2,42 @@
 
 #include "common/core/exit_status.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/narration/run_report.hpp"
-#include "common/problem/problem.hpp"
-#include "common/terminal/terminal.hpp"
-#include "common/trace/value_text.hpp"
+#include "common/formats/json.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace dsys::cli {
 namespace {
 
-std::string problem_json(const problem::Problem& problem) {
-  std::vector<std::string> scenarios;
+Json problem_json(const problem::Problem& problem) {
+  Json scenarios = Json::array();
   for (const sim::Scenario& one : problem.scenarios) {
-    scenarios.push_back(fmt::format(R"({{"id":{},"name":{},"title":{},"nodes":{}}})",
-                                    json_quoted(one.id), json_quoted(one.name),
-                                    json_quoted(one.title), one.nodes));
+    scenarios.push_back(
+        {{"id", one.id}, {"name", one.name}, {"title", one.title}, {"nodes", one.nodes}});
   }
-  std::vector<std::string> properties;
+  Json properties = Json::array();
   for (const check::Property& property : problem.properties) {
     const check::PropertyText& one = property.text;
-    properties.push_back(fmt::format(R"({{"id":{},"name":{},"kind":{},"sentence":{},"source":{}}})",
-                                     json_quoted(one.id), json_quoted(one.name),
-                                     json_quoted(check::to_string(one.kind)),
-                                     json_quoted(one.sentence), json_quoted(one.source)));
+    properties.push_back({{"id", one.id},
+                          {"name", one.name},
+                          {"kind", check::to_string(one.kind)},
+                          {"sentence", one.sentence},
+                          {"source", one.source}});
   }
-  std::vector<std::string> flaws;
-  for (const check::Flaw& one : problem.flaws) flaws.push_back(json_quoted(one.id));
-  return fmt::format(
-      R"({{"problem":{},"title":{},"question":{},"scenarios":{},"properties":{},"flaws":{}}})",
-      json_quoted(problem.name), json_quoted(problem.title), json_quoted(problem.question),
-      story::json_array(scenarios), story::json_array(properties), story::json_array(flaws));
+  return {{"problem", problem.name},      {"title", problem.title},
+          {"question", problem.question}, {"scenarios", scenarios},
+          {"properties", properties},     {"flaws", names_of(problem.flaws, &check::Flaw::id)}};
 }
 
 }  // namespace
 
 int list_problem(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
   if (json) {
-    terminal.line(problem_json(problem));
+    terminal.line(problem_json(problem).dump());
     return exit_fine;
   }
   const auto head = [&](std::string_view text) {

@@ -4,6 +4,7 @@
 #include "common/core/exit_status.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/formats/statements.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/narration/counterexample_printer.hpp"
@@ -11,9 +12,7 @@
 #include "common/node_protocol/value_reader.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/problem/implementation_choice.hpp"
-#include "common/trace/value_text.hpp"
 #include "common/visualizer/diagrams.hpp"
-#include "common/visualizer/recording.hpp"
 
 #include <fmt/format.h>
 
@@ -195,13 +194,14 @@ int replay(const problem::Problem& problem, const ReplayOptions& options,
   const Replayed replayed = replayed_as_asked(problem, options);
   const problem::Path& path = replayed.path;
   if (options.json) {
-    terminal.line(fmt::format(
-        R"({{"problem":{},"exploration":{},"implementation":{},"steps_taken":{},"failure":{},)"
-        R"("violation":{},"trace":{}}})",
-        json_quoted(problem.name), json_quoted(replayed.exploration.name),
-        json_quoted(replayed.implementation.word()), path.steps.size(),
-        story::failure_json(path.failure), path.broken ? story::verdict_json(*path.broken) : "null",
-        story::trace_json(path.entries)));
+    const Json document = {{"problem", problem.name},
+                           {"exploration", replayed.exploration.name},
+                           {"implementation", replayed.implementation.word()},
+                           {"steps_taken", path.steps.size()},
+                           {"failure", story::failure_json(path.failure)},
+                           {"violation", path.broken ? story::verdict_json(*path.broken) : Json()},
+                           {"trace", story::trace_json(path.entries)}};
+    terminal.line(document.dump());
   } else {
     print_replayed(problem, replayed, terminal);
   }
