@@ -2,6 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/problem/problem.hpp"
@@ -85,7 +86,7 @@ void print_properties_with(const check::RunResult& result, check::Verdict::Outco
 std::string script_words(const std::vector<std::string>& script) {
   if (script.empty()) return fmt::format(" --script {}", no_script);
   std::string words;
-  for (const std::string& step : script) words += " --script " + cli::shell_word(step);
+  for (const std::string& step : script) words += " --script " + shell_quote(step);
   return words;
 }
 
@@ -124,18 +125,17 @@ void print_not_judged(const check::RunResult& result, screen::Terminal& terminal
 
 std::string command_words(const problem::Problem& problem, const RunSpec& options) {
   std::string words = fmt::format("{} demo --scenario {} --seed {}", problem.name,
-                                  cli::shell_word(options.scenario), options.run.seed);
+                                  shell_quote(options.scenario), options.run.seed);
   if (find_alternative(problem, options.implementation) != nullptr) {
     words += fmt::format(" {} {}", problem.alternatives_flag, options.implementation);
   } else if (options.implementation != "reference") {
-    words += " --impl " + cli::shell_word(options.implementation);
+    words += " --impl " + shell_quote(options.implementation);
   }
   if (options.run.nodes) words += fmt::format(" --nodes {}", *options.run.nodes);
   if (options.run.length) words += " --length " + to_string(*options.run.length);
   if (options.run.script) words += script_words(*options.run.script);
-  for (const std::string& fault : options.run.faults) words += " --fault " + cli::shell_word(fault);
-  for (const std::string& client : options.run.absent)
-    words += " --without " + cli::shell_word(client);
+  for (const std::string& fault : options.run.faults) words += " --fault " + shell_quote(fault);
+  for (const std::string& client : options.run.absent) words += " --without " + shell_quote(client);
   return words;
 }
 
@@ -288,40 +288,28 @@ void print_verdicts(const check::RunResult& result, screen::Terminal& terminal) 
   }
 }
 
-std::string verdict_json(const check::Verdict& verdict) {
-  return fmt::format(
-      R"({{"id":{},"name":{},"kind":{},"outcome":{},"reason":{},"event":{},"time_ns":{},)"
-      R"("sentence":{},"source":{}}})",
-      json_quoted(verdict.text.id), json_quoted(verdict.text.name),
-      json_quoted(check::to_string(verdict.text.kind)), json_quoted(word_of(verdict.outcome)),
-      json_quoted(verdict.reason), verdict.event, verdict.time.count(),
-      json_quoted(verdict.text.sentence), json_quoted(verdict.text.source));
+Json verdict_json(const check::Verdict& verdict) {
+  return {{"id", verdict.text.id},
+          {"name", verdict.text.name},
+          {"kind", check::to_string(verdict.text.kind)},
+          {"outcome", word_of(verdict.outcome)},
+          {"reason", verdict.reason},
+          {"event", verdict.event},
+          {"time_ns", verdict.time.count()},
+          {"sentence", verdict.text.sentence},
+          {"source", verdict.text.source}};
 }
 
-std::string failure_json(const std::optional<check::RunFailure>& failure) {
-  if (!failure) return "null";
-  return fmt::format(
-      R"({{"node":"{}","what":{},"given":{},"last_words":{},"event":{},"time_ns":{}}})",
-      failure->node, json_quoted(failure->what), json_quoted(failure->given),
-      json_quoted(failure->last_words), failure->event, failure->time.count());
+Json failure_json(const std::optional<check::RunFailure>& failure) {
+  if (!failure) return nullptr;
+  return {{"node", to_string(failure->node)}, {"what", failure->what},
+          {"given", failure->given},          {"last_words", failure->last_words},
+          {"event", failure->event},          {"time_ns", failure->time.count()}};
 }
 
-std::string trace_json(std::span<const trace::Entry> entries) {
-  std::vector<std::string> lines;
-  lines.reserve(entries.size());
-  for (const trace::Entry& entry : entries) lines.push_back(trace::json_line(entry));
-  return json_array(lines);
-}
-
-std::string texts_json(const std::vector<std::string>& texts) {
-  std::vector<std::string> quoted;
-  quoted.reserve(texts.size());
-  for (const std::string& text : texts) quoted.push_back(json_quoted(text));
-  return json_array(quoted);
-}
-
-std::string json_array(const std::vector<std::string>& elements) {
-  return fmt::format("[{}]", fmt::join(elements, ","));
+Json trace_json(std::span<const trace::Entry> entries) {
+  return Json::array_of(
+      entries, [](const trace::Entry& entry) { return Json::raw(trace::json_line(entry)); });
 }
 
 }  // namespace dsys::story

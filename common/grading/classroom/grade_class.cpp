@@ -3,6 +3,7 @@
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/grading/classroom/class_report.hpp"
 #include "common/grading/failure_report.hpp"
 #include "common/grading/report_formats.hpp"
@@ -108,7 +109,7 @@ Mark grade_here(const ClassWork& work, const Student& student) {
   Graded all = graded_program(work.problem, options, program);
   const files::path below = student.kit.lexically_relative(student.folder);
   all.students_kit = below == "." ? "." : ("." / below).string();
-  Mark mark{.kind = Mark::Kind::graded, .json = grade_json(all)};
+  Mark mark{.kind = Mark::Kind::graded, .json = grade_json(all).dump()};
   if (!work.of_class.reports.empty()) {
     mark.report =
         screen::printed([&](screen::Terminal& into) { print_graded(all, options, program, into); });
@@ -116,14 +117,14 @@ Mark grade_here(const ClassWork& work, const Student& student) {
   if (work.outputs.junit.empty() && work.outputs.gradescope.empty()) return mark;
   const std::vector<std::string> stories = group_stories(all);
   mark.junit = junit_suite(all, stories, student.name);
-  mark.gradescope = gradescope_json(all, stories);
+  mark.gradescope = gradescope_json(all, stories).dump();
   return mark;
 }
 
-Mark grade_student(const ClassWork& work, const Student& student, const cli::Sandbox& sandbox) {
+Mark grade_student(const ClassWork& work, const Student& student, const Sandbox& sandbox) {
   try {
-    cli::enter(sandbox, [&] { copy_kit(student.kit, sandbox.place / "kit"); });
-    files::current_path(sandbox.place / "kit");
+    enter_sandbox(sandbox, [&] { copy_kit(student.kit, sandbox.folder / "kit"); });
+    files::current_path(sandbox.folder / "kit");
     return grade_here(work, student);
   } catch (const UsageError& error) {
     return {.kind = Mark::Kind::not_gradable, .why = error.what()};
@@ -161,8 +162,8 @@ struct Sitting {
   std::size_t student = 0;
   std::chrono::steady_clock::time_point begin = std::chrono::steady_clock::now();
   std::chrono::steady_clock::time_point looked_at = begin;
-  cli::Scratch scratch;
-  std::optional<cli::Child> child;  // ends before its folder goes
+  TemporaryFolder scratch;
+  std::optional<WorkerProcess> child;  // ends before its folder goes
 };
 
 class ClassRun {
@@ -200,12 +201,12 @@ class ClassRun {
  private:
   void step() {
     constexpr int between_looks = 250;  // milliseconds
-    std::vector<cli::Child*> children;
+    std::vector<WorkerProcess*> children;
     for (unsigned seat = 0; seat < seats_.size(); ++seat) {
       if (!seats_[seat]) seat_next(seat);
       if (seats_[seat]) children.push_back(&*seats_[seat]->child);
     }
-    cli::Child::listen(children, between_looks);
+    WorkerProcess::wait_for_output(children, between_looks);
     for (std::unique_ptr<Sitting>& sitting : seats_) {
       std::optional<Mark> mark = sitting ? mark_of(*sitting) : std::nullopt;
       if (!mark) continue;
@@ -220,21 +221,21 @@ class ClassRun {
     if (next_ == is_done_.size()) return;
     auto sitting = std::make_unique<Sitting>();
     sitting->student = next_++;
-    const cli::Sandbox sandbox{.walls = all_.walls,
-                               .place = sitting->scratch.path(),
-                               .hidden = hidden_,
-                               .seat = seat,
-                               .seats = static_cast<unsigned>(seats_.size())};
-    sitting->child.emplace([&](const cli::Child::Say& say) {
+    const Sandbox sandbox{.kind = all_.sandbox_kind,
+                          .folder = sitting->scratch.path(),
+                          .hidden = hidden_,
+                          .worker_index = seat,
+                          .worker_count = static_cast<unsigned>(seats_.size())};
+    sitting->child.emplace(screen::complain, [&](const WorkerProcess::Send& send) {
       const Mark mark = grade_student(work_, all_.roster.students[sitting->student], sandbox);
-      say(without_folder(packed(mark), sandbox.place / "kit"));
+      send(without_folder(packed(mark), sandbox.folder / "kit"));
     });
     seats_[seat] = std::move(sitting);
   }
 
   // Nothing while it may go on.
   std::optional<Mark> mark_of(Sitting& sitting) const {
-    if (sitting.child->has_ended()) return unpacked(sitting.child->said());
+    if (sitting.child->has_ended()) return unpacked(sitting.child->output());
     const auto now = std::chrono::steady_clock::now();
     const Duration limit = work_.of_class.time_limit;
     if (now - sitting.begin > limit) {
@@ -244,8 +245,7 @@ class ClassRun {
     sitting.looked_at = now;
     const std::size_t processes_max = processes_of_student * work_.options.jobs;
     const std::uint64_t memory_max = memory_of_student * work_.options.jobs;
-    const bridge::FamilyUse use =
-        bridge::use_of(bridge::family_of(sitting.child->process(), processes_max));
+    const ProcessTree::Usage use = ProcessTree(sitting.child->pid(), processes_max).usage();
     if (use.processes <= processes_max && use.memory <= memory_max) return std::nullopt;
     return Mark{.why = fmt::format("its nodes together had more than {} processes or {} MB",
                                    processes_max, memory_max / 1'000'000)};
@@ -259,18 +259,18 @@ class ClassRun {
   std::size_t next_ = 0;
 };
 
-cli::Walls chosen_walls(std::optional<cli::Walls> asked) {
-  if (asked && !cli::can_have(*asked)) {
+SandboxKind chosen_sandbox(std::optional<SandboxKind> asked) {
+  if (asked && !is_sandbox_available(*asked)) {
     throw UsageError(fmt::format(
         "--sandbox {}: this system does not allow it; without the option dsys takes the "
         "best that there is",
-        cli::name_of_walls(*asked)));
+        sandbox_name(*asked)));
   }
   if (asked) return *asked;
-  if (cli::can_have(cli::Walls::namespaces)) return cli::Walls::namespaces;
-  if (cli::can_have(cli::Walls::landlock)) return cli::Walls::landlock;
+  if (is_sandbox_available(SandboxKind::namespaces)) return SandboxKind::namespaces;
+  if (is_sandbox_available(SandboxKind::landlock)) return SandboxKind::landlock;
   screen::complain("this system has no sandbox: the programs can read and write all that you can");
-  return cli::Walls::none;
+  return SandboxKind::none;
 }
 
 // --- Files ---
@@ -328,11 +328,12 @@ void write_files_of(const ClassWork& work, const Student& student, const Mark& m
     if (files::is_regular_file(files::symlink_status(file, ignored))) files::remove(file, ignored);
     return;
   }
-  screen::write_report(
-      "--gradescope", file,
-      is_graded ? mark.gradescope
-                : fmt::format(R"({{"score":0,"output":{},"output_format":"text","tests":[]}})",
-                              json_quoted(without_grade(mark))));
+  if (is_graded) return screen::write_report("--gradescope", file, mark.gradescope);
+  const Json ungraded = {{"score", 0},
+                         {"output", without_grade(mark)},
+                         {"output_format", "text"},
+                         {"tests", Json::array()}};
+  screen::write_report("--gradescope", file, ungraded.dump());
 }
 
 // A grading that is interrupted before its first grade leaves the files of an earlier one.
@@ -368,7 +369,7 @@ int grade_class(const problem::Problem& problem, const GradeOptions& options,
       .problem = &problem,
       .pass = options.pass,
       .has_stages = options.group.empty(),
-      .walls = chosen_walls(of_class.walls),
+      .sandbox_kind = chosen_sandbox(of_class.sandbox_kind),
       .roster = roster_of(problem.name, is_whole ? entries_of_class(named[0]) : named,
                           {of_class.reports, of_class.csv, outputs.junit, outputs.gradescope})};
   const ClassWork work{problem, options, outputs, of_class};
@@ -386,7 +387,7 @@ int grade_class(const problem::Problem& problem, const GradeOptions& options,
     throw;
   }
   write_files(work, all);  // before the rest is said: whoever reads it may have gone
-  if (outputs.json) terminal.line(class_json(all));
+  if (outputs.json) terminal.line(class_json(all).dump());
   if (!outputs.json) print_class_summary(all, terminal);
   return status_of_class(all.marks);
 }
