@@ -52,7 +52,7 @@ void refuse_with_problem(std::span<const PlannedProblem> problems, const Words& 
       commands.push_back(fmt::format("`dsys {} {}`", one.name, words[0]));
     } else if ((words[0] == "break" && find_flaw(problem, second) != nullptr) ||
                (words[0] == "demo" && find_scenario(problem, second) != nullptr)) {
-      commands.push_back(fmt::format("`dsys {} {} {}`", one.name, words[0], shell_word(second)));
+      commands.push_back(fmt::format("`dsys {} {} {}`", one.name, words[0], shell_quote(second)));
     }
   }
   if (!commands.empty()) {
@@ -79,7 +79,7 @@ int command_of_problem(std::span<const PlannedProblem> problems, Words words) {
   const int status = problem_command(named.problem(), named.live, {words.begin() + 1, words.end()});
   if (!meant) return status;
   // At the end, where a pager does not push it off the screen.
-  for (std::string& word : words) word = shell_word(word);
+  for (std::string& word : words) word = shell_quote(word);
   screen::complain(fmt::format("that was `dsys {}`", fmt::join(words, " ")));
   return status;
 }

@@ -75,7 +75,7 @@ class Sources {
     std::optional<std::string> saved;
     for (const std::string& path : changed_between(seen_, now)) {
       if (!is_source(path)) continue;
-      std::string text = study::text_of_file(path, size_max).value_or("");
+      std::string text = read_text_file(path, size_max).value_or("");
       if (text != texts_[path]) saved = path;
       texts_[path] = std::move(text);
     }
@@ -97,10 +97,11 @@ struct Attempt {
 Attempt attempt_grade(const std::string& directory, const WatchedGrade& grade, Sources& sources) {
   Attempt attempt{.built = changes_in(directory)};
   (void)sources.saved_in(attempt.built);
-  Child child([&](const Child::Say& say) { grade([&] { say("built"); }); });
+  WorkerProcess child(screen::complain,
+                      [&](const WorkerProcess::Send& send) { grade([&] { send("built"); }); });
   while (!child.has_ended() && !attempt.saved) {
-    const bool was_built = !child.said().empty();
-    Child::listen(std::array{&child}, between_looks);
+    const bool was_built = !child.output().empty();
+    WorkerProcess::wait_for_output(std::array{&child}, between_looks);
     attempt.after = changes_in(directory);
     if (!was_built) attempt.built = attempt.after;
     attempt.saved = sources.saved_in(attempt.after);

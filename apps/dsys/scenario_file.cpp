@@ -82,7 +82,7 @@ void add_witnesses(const problem::Problem& problem, std::vector<std::string_view
 std::vector<sim::Scenario> scenarios_in_file(const problem::Problem& problem,
                                              const std::string& path) {
   constexpr std::size_t size_max = 1'000'000;
-  const auto text = study::text_of_file(path, size_max);
+  const auto text = read_text_file(path, size_max);
   if (!text || text->size() > size_max) {
     throw UsageError(fmt::format(
         "--scenario {}: {}; `dsys {} list --text` prints a file to begin with", in_quotes(path),
@@ -111,7 +111,7 @@ std::vector<sim::Scenario> scenarios_in_file(const problem::Problem& problem,
                                   std::uint64_t seed, std::string_view why) {
   scenario.source->front().refuse(
       fmt::format("cannot be graded, as {}: dsys {} demo --scenario {} --seed {}", why,
-                  problem.name, shell_word(std::string(scenario.name)), seed));
+                  problem.name, shell_quote(std::string(scenario.name)), seed));
 }
 
 // Its witnesses that the reference shows with every seed of a grade.
@@ -215,7 +215,7 @@ const sim::Scenario& one_scenario_named(const problem::Problem& problem, const s
   if (named.size() == 1) return *named[0];
   throw UsageError(fmt::format("--scenario {}: has {} scenarios; name one, such as --scenario {}",
                                in_quotes(word), named.size(),
-                               shell_word(std::string(named[0]->name))));
+                               shell_quote(std::string(named[0]->name))));
 }
 
 void print_remarks(const problem::Problem& problem, const sim::Scenario& scenario,

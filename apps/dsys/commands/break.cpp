@@ -9,7 +9,6 @@
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
-#include "common/formats/json.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/narration/counterexample_printer.hpp"
 #include "common/narration/flaw_story.hpp"

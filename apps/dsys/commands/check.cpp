@@ -72,7 +72,7 @@ Sweep sweep_scenario(const problem::Problem& problem, const sim::Scenario& scena
   Sweep sweep{.scenario = &scenario, .seen = {}};
   std::mutex mutex;
   std::size_t done = 0;
-  share_out(0, options.seeds, options.jobs, [&](std::size_t i) {
+  parallel_for(0, options.seeds, options.jobs, [&](std::size_t i) {
     problem::RunRequest request{.scenario = std::string(scenario.name), .options = options.run};
     choice.play_in(request);
     request.options.seed = options.first_seed + i;
@@ -210,7 +210,7 @@ void print_explored(const problem::Problem& problem, const search::Exploration& 
   terminal.line();
   story::print_end_of_way(explored.path, terminal);
   if (options.save.empty()) {
-    const std::string word = shell_word(options.implementation);
+    const std::string word = shell_quote(options.implementation);
     terminal.paragraph(
         fmt::format("To keep this way: dsys {} check --impl {} --explore {} --save FILE; then dsys "
                     "{} demo --replay FILE{}",

@@ -12,7 +12,6 @@
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
-#include "common/formats/json.hpp"
 #include "common/narration/lanes.hpp"
 #include "common/narration/story_printer.hpp"
 #include "common/narration/verdict_printer.hpp"

@@ -3,8 +3,8 @@
 #include "common/core/text.hpp"
 #include "common/engines/systems.hpp"
 #include "common/formats/json.hpp"
-#include "common/net/failure.hpp"
 #include "common/net/run_resources.hpp"
+#include "common/os/external_error.hpp"
 #include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
@@ -36,7 +36,7 @@ Finding examine(const System& system) {
   try {
     net::Site site{std::string(system.title)};
     finding.found->version = version_in(site.run_tool({finding.found->place, "--version"}));
-  } catch (const net::Failure& failure) {
+  } catch (const ExternalError& failure) {
     finding.trouble = failure.what();
   }
   return finding;

@@ -91,11 +91,12 @@ struct ClassWords {
     options.time_limit =
         1s * static_cast<std::int64_t>(parse_whole("--time-limit", time_limit, 1, 1'000'000));
     std::vector<std::string_view> kinds;
-    for (const Walls walls : {Walls::namespaces, Walls::landlock, Walls::none}) {
-      kinds.push_back(name_of_walls(walls));
-      if (kinds.back() == sandbox) options.walls = walls;
+    for (const SandboxKind sandbox_kind :
+         {SandboxKind::namespaces, SandboxKind::landlock, SandboxKind::none}) {
+      kinds.push_back(sandbox_name(sandbox_kind));
+      if (kinds.back() == sandbox) options.sandbox_kind = sandbox_kind;
     }
-    if (!sandbox.empty() && !options.walls) refuse_choice("--sandbox", sandbox, kinds);
+    if (!sandbox.empty() && !options.sandbox_kind) refuse_choice("--sandbox", sandbox, kinds);
     return true;
   }
 };
@@ -173,7 +174,7 @@ int grade_once(const problem::Problem& problem, const grading::GradeOptions& opt
   const bool is_built = !program.complaint;
   grading::Graded all = grading::graded_program(problem, options, program);
   if (is_built && grading::counts_as_progress(all, options)) note_grade(all);
-  if (reports.json) terminal.line(grading::grade_json(all));
+  if (reports.json) terminal.line(grading::grade_json(all).dump());
   if (!reports.json)
     grading::print_graded(all, options, program, page::Report(pictures, terminal).terminal());
   terminal.finish();  // whatever becomes of the files
@@ -189,7 +190,7 @@ int grade_once(const problem::Problem& problem, const grading::GradeOptions& opt
   }
   if (!reports.gradescope.empty()) {
     screen::write_report("--gradescope", reports.gradescope,
-                         grading::gradescope_json(all, stories));
+                         grading::gradescope_json(all, stories).dump());
   }
   return status;
 }

@@ -87,7 +87,7 @@ std::string check_footer() {
 // With the options that both verbs have.
 void parse_with_file(cli::OptionParser& parser, const std::string& command, const Words& words,
                      HistoryOptions& options) {
-  std::string memory = std::to_string(default_memory());
+  std::string memory = std::to_string(default_memory_limit());
   parser.add_option("file", "FILE", options.file, "the history; none, or -: standard input");
   parser.add_option("--format", "NAME", options.format,
                     "json or edn; else as the first letters say");

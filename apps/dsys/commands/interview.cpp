@@ -119,7 +119,7 @@ std::string interview_script(const std::string& path) {
     std::cin.read(text->data(), size_max + 1);
     text->resize(static_cast<std::size_t>(std::cin.gcount()));
   } else {
-    text = study::text_of_file(path, size_max);
+    text = read_text_file(path, size_max);
   }
   if (text && text->size() <= size_max) return *text;
   throw UsageError(
@@ -140,7 +140,7 @@ std::string earlier_notes(const std::string& path) {
   constexpr std::size_t size_max = 1U << 26U;
   std::error_code ignored;
   if (!std::filesystem::is_regular_file(path, ignored)) return {};
-  const std::optional<std::string> text = study::text_of_file(path, size_max);
+  const std::optional<std::string> text = read_text_file(path, size_max);
   if (text && text->empty()) return {};
   if (text && text->size() <= size_max && interview::has_notes(*text)) return *text + '\n';
   throw UsageError(fmt::format(

@@ -95,7 +95,7 @@ class ManPage {
 
   void write_into(const std::string& folder) const {
     const std::string path = fmt::format("{}/{}.1", folder, name_);
-    if (write_whole(path, text_)) return;
+    if (write_atomically(path, text_)) return;
     throw UsageError(fmt::format("{}: cannot be written ({}); name a folder of yours",
                                  in_quotes(path), std::strerror(errno)));
   }

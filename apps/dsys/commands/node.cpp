@@ -21,7 +21,7 @@ namespace dsys::cli {
 namespace {
 
 // Throws UsageError for a flaw of what stands beside the nodes under test.
-void check_playable(const problem::Problem& problem, const check::Flaw* flaw) {
+void check_runs_as_program(const problem::Problem& problem, const check::Flaw* flaw) {
   if (flaw == nullptr || flaw->part.empty()) return;
   throw UsageError(
       fmt::format("flaw '{}' is one of {}, and a program plays a {}; see it with: dsys {} break {}",
@@ -30,7 +30,7 @@ void check_playable(const problem::Problem& problem, const check::Flaw* flaw) {
 
 int serve_node(const problem::Problem& problem, const std::string& flaw) {
   const check::Flaw* const chosen = flaw.empty() ? nullptr : &problem::flaw_named(problem, flaw);
-  check_playable(problem, chosen);
+  check_runs_as_program(problem, chosen);
   if (isatty(STDIN_FILENO) != 0) {
     std::cerr << fmt::format(
         "dsys: a {} of {}, waiting for events: one JSON object a line (`dsys {} protocol` shows "
@@ -47,8 +47,8 @@ int serve_node(const problem::Problem& problem, const std::string& flaw) {
 
 std::string own_node_command(const problem::Problem& problem, const check::Flaw* flaw) {
   const std::string program = os::own_program();
-  check_playable(problem, flaw);
-  return fmt::format("{} {} node{}", program.empty() ? "dsys" : shell_word(program), problem.name,
+  check_runs_as_program(problem, flaw);
+  return fmt::format("{} {} node{}", program.empty() ? "dsys" : shell_quote(program), problem.name,
                      flaw == nullptr ? "" : fmt::format(" --flaw {}", flaw->id));
 }
 

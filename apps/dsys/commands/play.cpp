@@ -137,7 +137,7 @@ std::optional<std::vector<std::string>> typed_words(const page::Play& game,
   terminal.prompt(fmt::format("{}u (back), s (state), ? (what to fear), {}q (end): ",
                               game.choices().empty() ? "" : "A number, ",
                               game.par() == 0 ? "" : "h (hint), "));
-  const screen::EndsRead interrupt(SIGINT);
+  const ScopedSignalInterrupt interrupt(SIGINT);
   std::string line;
   const bool is_there = read_line(std::cin, line, length_max);
   if (!is_there || isatty(STDIN_FILENO) == 0) terminal.line(printable_line(line, 20));
@@ -205,7 +205,7 @@ void play_in_browser(PlayTable& table, screen::Terminal& terminal) {
                .post =
                    [&](const std::string& word) {
                      const std::vector<std::string> said = table.hear(word);
-                     return page::album_json(table.album(), game_json(said));
+                     return page::album_json(table.album(), game_json(said)).dump();
                    },
                .is_done = [&] { return table.has_ended(); }},
               [&](const std::string& address) {

@@ -298,7 +298,7 @@ std::string question_range(const Deck& deck) {
 
 std::string file_text(const std::string& path) {
   constexpr std::size_t answers_size_max = 1U << 20U;
-  std::optional<std::string> text = study::text_of_file(path, answers_size_max);
+  std::optional<std::string> text = read_text_file(path, answers_size_max);
   if (!text) {
     throw UsageError(
         fmt::format("--answers {}: must be a list such as 1=B,2=3, or a JSON file that can be read",
@@ -355,7 +355,7 @@ int judge_answers(const Deck& deck, const QuizOptions& options, screen::Terminal
 // come from a keyboard is not on the screen yet.
 std::optional<std::string> typed_line(screen::Terminal& terminal) {
   constexpr std::size_t length_max = 1000;
-  const screen::EndsRead interrupt(SIGINT);
+  const ScopedSignalInterrupt interrupt(SIGINT);
   std::string line;
   const bool is_there = read_line(std::cin, line, length_max);
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";

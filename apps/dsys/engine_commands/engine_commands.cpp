@@ -3,7 +3,8 @@
 #include "common/core/exit_status.hpp"
 #include "common/engines/catalog.hpp"
 #include "common/engines/engine.hpp"
-#include "common/net/failure.hpp"
+#include "common/net/run_resources.hpp"
+#include "common/os/external_error.hpp"
 #include "common/problem/problem.hpp"
 
 #include <algorithm>
@@ -18,7 +19,7 @@ namespace dsys::live {
 int status_of(const std::function<int()>& verb) {
   try {
     return verb();
-  } catch (const net::Failure& failure) {
+  } catch (const ExternalError& failure) {
     screen::complain(failure.what());
     return exit_not_judged;
   } catch (const net::Interrupted& interrupted) {

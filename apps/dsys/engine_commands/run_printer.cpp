@@ -2,7 +2,6 @@
 
 #include "apps/dsys/engine_commands/live_story.hpp"
 #include "common/engines/systems.hpp"
-#include "common/formats/json.hpp"
 #include "common/narration/lanes.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/net/address.hpp"

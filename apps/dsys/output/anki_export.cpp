@@ -22,7 +22,7 @@ void check_replaceable(const std::string& file) {
   std::error_code ignored;
   if (!std::filesystem::is_regular_file(file, ignored)) return;
   const std::string head = interview::anki_text({});
-  const std::optional<std::string> text = study::text_of_file(file, head.size());
+  const std::optional<std::string> text = read_text_file(file, head.size());
   if (text && (text->empty() || text->starts_with(head))) return;
   throw UsageError(fmt::format(
       "--anki {}: is no deck of dsys, and is not overwritten; name a new file", in_quotes(file)));

@@ -84,7 +84,7 @@ Setting setting_of(const problem::Problem& problem, const PlayOptions& options) 
     throw UsageError(fmt::format("{}: {} has no such search to play; {}", in_quotes(setting.search),
                                  problem.name, right_name(setting.search, names)));
   }
-  std::string players = " --impl " + shell_word(setting.implementation.word());
+  std::string players = " --impl " + shell_quote(setting.implementation.word());
   if (!options.flaw.empty()) {
     const check::Flaw& flaw = problem::flaw_named(problem, options.flaw);
     setting.implementation = {.flaw = &flaw};

@@ -184,8 +184,9 @@ page::Sight sight_of_replay(const problem::Problem& problem, const ReplayOptions
                                          {.exploration = std::string(replayed.exploration.name),
                                           .opening = replayed.exploration.opening_text()},
                                          replayed.path.steps);
-  sight.command = fmt::format("dsys {} demo --replay {} --impl {}", problem.name,
-                              shell_word(options.file), shell_word(replayed.implementation.word()));
+  sight.command =
+      fmt::format("dsys {} demo --replay {} --impl {}", problem.name, shell_quote(options.file),
+                  shell_quote(replayed.implementation.word()));
   return sight;
 }
 
