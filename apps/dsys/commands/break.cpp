@@ -1,23 +1,30 @@
+// `dsys PROBLEM break`: lists the flaws, or shows how one of them violates a property.
 #include "apps/dsys/commands/break.hpp"
 
 #include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/live_verbs.hpp"
+#include "apps/dsys/option_parser.hpp"
+#include "apps/dsys/run_options.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/narration/counterexample_printer.hpp"
+#include "common/narration/flaw_story.hpp"
 #include "common/narration/flaw_story_printer.hpp"
-#include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/narration/story_printer.hpp"
 #include "common/narration/verdict_printer.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
+#include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
+#include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
 #include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/record_run.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -50,19 +57,9 @@ std::string exposures_text(const check::Flaw& flaw) {
 
 int list_flaws(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
   if (json) {
-    std::vector<std::string> rows;
-    for (const check::Flaw& flaw : problem.flaws) {
-      std::vector<std::string> exposures;
-      for (const check::Exposure& one : flaw.exposures) {
-        exposures.push_back(fmt::format(R"({{"property":{},"scenario":{},"seed":{}}})",
-                                        json_quoted(one.property), json_quoted(one.scenario),
-                                        one.seed));
-      }
-      rows.push_back(fmt::format(R"({{"id":{},"story":{},"breaks":{}}})", json_quoted(flaw.id),
-                                 json_quoted(flaw.story), story::json_array(exposures)));
-    }
-    terminal.line(fmt::format(R"({{"problem":{},"flaws":{}}})", json_quoted(problem.name),
-                              story::json_array(rows)));
+    const Json flaws = Json::array_of(
+        problem.flaws, [](const check::Flaw& flaw) { return flaw_json(flaw, flaw.exposures); });
+    terminal.line(Json{{"problem", problem.name}, {"flaws", flaws}}.dump());
     return exit_fine;
   }
   terminal.line(
@@ -156,20 +153,22 @@ void print_reference(const problem::Problem& problem, const problem::Recording& 
 
 using Told = std::optional<story::FlawStory>;
 
-std::string told_member(const Told& told) {
-  return R"("told":)" + (told ? story::flaw_story_json(*told) : "null");
+Json told_json(const Told& told) {
+  return told ? story::flaw_story_json(*told) : Json();
 }
 
 void print_json(const check::Flaw& flaw, const check::Exposure& exposure,
                 const problem::Recording& flawed, const problem::Recording& reference,
                 const Told& told, screen::Terminal& terminal) {
-  terminal.line(fmt::format(
-      R"({{"flaw":{},"story":{},"scenario":{},"seed":{},"verdict":{},"reference":{},{},)"
-      R"("trace":{}}})",
-      json_quoted(flaw.id), json_quoted(flaw.story), json_quoted(exposure.scenario), exposure.seed,
-      story::verdict_json(flawed.result.verdicts[0]),
-      story::verdict_json(reference.result.verdicts[0]), told_member(told),
-      story::trace_json(flawed.entries)));
+  const Json document = {{"flaw", flaw.id},
+                         {"story", flaw.story},
+                         {"scenario", exposure.scenario},
+                         {"seed", exposure.seed},
+                         {"verdict", story::verdict_json(flawed.result.verdicts[0])},
+                         {"reference", story::verdict_json(reference.result.verdicts[0])},
+                         {"told", told_json(told)},
+                         {"trace", story::trace_json(flawed.entries)}};
+  terminal.line(document.dump());
 }
 
 void print_flaw_head(const problem::Problem& problem, const check::Flaw& flaw,
@@ -231,10 +230,12 @@ int break_by_search(const problem::Problem& problem, const check::Flaw& flaw,
                                     .steps = found.path.steps});
   }
   if (options.json) {
-    terminal.line(fmt::format(
-        R"({{"flaw":{},"story":{},{},"verdict":{},{},"trace":{}}})", json_quoted(flaw.id),
-        json_quoted(flaw.story), story::exploration_members(exploration, found),
-        story::verdict_json(verdict), told_member(told), story::trace_json(found.path.entries)));
+    Json document = {{"flaw", flaw.id}, {"story", flaw.story}};
+    document.update(story::exploration_members(exploration, found));
+    document.update({{"verdict", story::verdict_json(verdict)},
+                     {"told", told_json(told)},
+                     {"trace", story::trace_json(found.path.entries)}});
+    terminal.line(document.dump());
     return exit_violation;
   }
   terminal.line(terminal.styled(screen::Style::strong, flaw.id));
@@ -283,8 +284,6 @@ int break_as_told(const problem::Problem& problem, const check::Flaw& flaw,
   if (told->verdict.is_broken()) story::print_broken(told->verdict, terminal);
   return status;
 }
-
-}  // namespace
 
 page::Sight sight_of_break(const problem::Problem& problem, const BreakOptions& options) {
   const check::Flaw& flaw = problem::flaw_named(problem, options.flaw);
@@ -351,6 +350,86 @@ int break_flaw(const problem::Problem& problem, const BreakOptions& options,
                   exposure.scenario, exposure.seed, flaw.id),
       terminal);
   return verdict.is_broken() ? exit_violation : exit_fine;
+}
+
+int drawn_break(const problem::Problem& problem, const BreakOptions& options,
+                const page::Pictures& pictures, screen::Terminal& terminal) {
+  if (options.flaw.empty()) {
+    throw UsageError(fmt::format("--{}: draws one flaw; name it, `dsys {} break` lists them",
+                                 pictures.option(), problem.name));
+  }
+  if (!options.save.empty()) {
+    throw UsageError(
+        fmt::format("--{0} and --save: give one; `demo --replay FILE --{0}` draws a saved way",
+                    pictures.option()));
+  }
+  const int status = pictures.draw(problem, sight_of_break(problem, options), terminal);
+  return pictures.is_beside_json ? break_flaw(problem, options, terminal) : status;
+}
+
+}  // namespace
+
+int break_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
+  OptionParser parser(
+      fmt::format("Lists the flaws of {}, or runs one to its counterexample.", problem.title));
+  BreakOptions options;
+  std::string trace_word;
+  bool each_verdict = false;
+  LaneFlags lanes;
+  parser.add_option("flaw", "FLAW", options.flaw, "the flaw to run; none: list them");
+  parser.add_option("--property", "ID", options.property, "of several broken properties, which");
+  parser.add_option("--trace", "FORM", trace_word, "story, messages or all");
+  parser.add_flag("--schedule", options.scheduled,
+                  "a whole scenario with clocks and more nodes, in place of the shortest story");
+  parser.add_option("--save", "FILE", options.save, "keep the way that a search has found");
+  parser.add_flag("--verdicts", each_verdict,
+                  "as --schedule, with the reference's verdict in full");
+  EngineWords engine;
+  engine.add_to(parser, problem, words);
+  lanes.add_to(parser);
+  parser.add_flag("--search", options.searched, "the shortest way of all, message by message")
+      .excludes("--schedule")
+      .excludes("--property")
+      .excludes("--trace")
+      .excludes("--verdicts");
+  parser.add_flag("--json", options.json, "one JSON document");
+  page::Pictures pictures;
+  add_diagram_options(parser, pictures);
+  parser.parse(fmt::format("dsys {} break", problem.name), words);
+  options.jobs = cores();
+  if (!trace_word.empty()) options.form = trace_form(trace_word);
+  options.lanes = lanes.choice();
+  if (each_verdict) {
+    options.verdicts = story::VerdictForm::each;
+    options.scheduled = true;
+  }
+  pictures.settle(options.json, options.form.value_or(story::TraceForm::story));
+  screen::Terminal terminal;
+  if (pictures.are_wanted() && engine.options.are_given()) refuse_on_engine(pictures.option());
+  if (options.searched && engine.options.are_given()) refuse_on_engine("search");
+  if (options.searched && pictures.are_wanted()) {
+    throw UsageError(
+        fmt::format("--search: goes without --{}; give one of the two", pictures.option()));
+  }
+  if (pictures.are_wanted())
+    return finished(terminal, drawn_break(problem, options, pictures, terminal));
+  const bool streams = engine.options.are_given() && !options.flaw.empty();
+  const screen::Paging paging(
+      terminal,
+      !streams && is_for_pager(options.form.value_or(story::TraceForm::story), options.json));
+  if (!engine.options.are_given())
+    return finished(terminal, break_flaw(problem, options, terminal));
+  if (!options.save.empty()) refuse_on_engine("save");
+  return finished(terminal,
+                  EngineWords::built_in(live).break_flaw(engine.options, options, terminal));
+}
+
+Json flaw_json(const check::Flaw& flaw, std::span<const check::Exposure> exposures) {
+  Json breaks = Json::array();
+  for (const check::Exposure& one : exposures) {
+    breaks.push_back({{"property", one.property}, {"scenario", one.scenario}, {"seed", one.seed}});
+  }
+  return {{"id", flaw.id}, {"story", flaw.story}, {"breaks", breaks}};
 }
 
 }  // namespace dsys::cli

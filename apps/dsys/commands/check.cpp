@@ -1,14 +1,20 @@
+// `dsys PROBLEM check`: runs many seeds, a fault sweep, or the model checker on one implementation.
+#include "apps/dsys/commands/check.hpp"
+
 #include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/output/check_progress.hpp"
+#include "apps/dsys/run_options.hpp"
 #include "apps/dsys/scenario_file.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
+#include "common/core/numbers.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/narration/counterexample_printer.hpp"
 #include "common/narration/failure_summary.hpp"
 #include "common/narration/fault_sweep_report.hpp"
-#include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/narration/shrunk_run.hpp"
 #include "common/os/parallel_for.hpp"
@@ -17,6 +23,7 @@
 #include "common/problem/problem.hpp"
 #include "common/terminal/terminal.hpp"
 #include "common/visualizer/diagrams.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -65,7 +72,7 @@ Sweep sweep_scenario(const problem::Problem& problem, const sim::Scenario& scena
   Sweep sweep{.scenario = &scenario, .seen = {}};
   std::mutex mutex;
   std::size_t done = 0;
-  share_out(0, options.seeds, options.jobs, [&](std::size_t i) {
+  parallel_for(0, options.seeds, options.jobs, [&](std::size_t i) {
     problem::RunRequest request{.scenario = std::string(scenario.name), .options = options.run};
     choice.play_in(request);
     request.options.seed = options.first_seed + i;
@@ -121,24 +128,15 @@ void print_sweep(const problem::Problem& problem, const Sweep& sweep, const Chec
   story::print_breakdown(problem, *sweep.first, options.implementation, terminal);
 }
 
-std::string counts_json(const std::map<std::string_view, std::uint64_t>& counts) {
-  std::string members;
-  for (const auto& [id, seeds] : counts) {
-    members += fmt::format("{}{}:{}", members.empty() ? "" : ",", json_quoted(id), seeds);
-  }
-  return "{" + members + "}";
-}
-
-std::string sweep_json(const problem::Problem& problem, const Sweep& sweep,
-                       const CheckOptions& options) {
-  const std::string first = sweep.first ? std::to_string(sweep.first->run.seed) : "null";
-  return fmt::format(
-      R"({{"name":{},"id":{},"events":{},"broken_seeds":{},"first_broken_seed":{},{},)"
-      R"("seen":{},"not_judged":{}}})",
-      json_quoted(sweep.scenario->name), json_quoted(sweep.scenario->id), sweep.events,
-      sweep.broken_seeds, first,
-      story::breakdown_members(problem, sweep.first, options.implementation),
-      counts_json(sweep.seen), counts_json(sweep.not_judged));
+Json sweep_json(const problem::Problem& problem, const Sweep& sweep, const CheckOptions& options) {
+  Json json = {{"name", sweep.scenario->name},
+               {"id", sweep.scenario->id},
+               {"events", sweep.events},
+               {"broken_seeds", sweep.broken_seeds},
+               {"first_broken_seed", sweep.first ? Json(sweep.first->run.seed) : Json()}};
+  json.update(story::breakdown_members(problem, sweep.first, options.implementation));
+  json.update({{"seen", sweep.seen}, {"not_judged", sweep.not_judged}});
+  return json;
 }
 
 std::vector<const sim::Scenario*> chosen_scenarios(const problem::Problem& problem,
@@ -212,7 +210,7 @@ void print_explored(const problem::Problem& problem, const search::Exploration& 
   terminal.line();
   story::print_end_of_way(explored.path, terminal);
   if (options.save.empty()) {
-    const std::string word = shell_word(options.implementation);
+    const std::string word = shell_quote(options.implementation);
     terminal.paragraph(
         fmt::format("To keep this way: dsys {} check --impl {} --explore {} --save FILE; then dsys "
                     "{} demo --replay FILE{}",
@@ -239,9 +237,9 @@ page::Sight sight_of_breakdown(const problem::Problem& problem,
 
 struct Findings {
   bool violation = false;
-  std::vector<std::string> scenarios;     // as JSON
-  std::vector<std::string> every_fault;   // as JSON
-  std::vector<std::string> explorations;  // as JSON
+  Json scenarios = Json::array();
+  Json every_fault = Json::array();
+  Json explorations = Json::array();
   std::uint64_t states = 0;
   std::uint64_t transitions = 0;
   std::vector<story::Breakdown> breakdowns;
@@ -339,8 +337,9 @@ void check_orders(const problem::Problem& problem, const problem::Implementation
                                       .steps = result.path.steps});
     }
     if (options.json) {
-      findings.explorations.push_back(fmt::format(
-          R"({{{},"seconds":{:.3f}}})", story::exploration_members(*one, result), time.count()));
+      Json json = story::exploration_members(*one, result);
+      json["seconds"] = Json::fixed(time.count(), 3);
+      findings.explorations.push_back(std::move(json));
     } else {
       print_explored(problem, *one, result, time.count(), options, terminal);
     }
@@ -358,19 +357,21 @@ Findings checked_by(const problem::Problem& problem, const problem::Implementati
   }
   check_orders(problem, choice, options, findings, terminal);
   if (options.json) {
-    terminal.line(fmt::format(
-        R"({{"problem":{},"implementation":{},"first_seed":{},"seeds":{},"violation":{},)"
-        R"("states":{},"transitions":{},"scenarios":{},"every_fault":{},"explorations":{}}})",
-        json_quoted(problem.name), json_quoted(options.implementation), options.first_seed,
-        options.runs_seeds && !options.every_fault ? options.seeds : 0,
-        findings.violation ? "true" : "false", findings.states, findings.transitions,
-        story::json_array(findings.scenarios), story::json_array(findings.every_fault),
-        story::json_array(findings.explorations)));
+    const Json document = {
+        {"problem", problem.name},
+        {"implementation", options.implementation},
+        {"first_seed", options.first_seed},
+        {"seeds", options.runs_seeds && !options.every_fault ? options.seeds : 0},
+        {"violation", findings.violation},
+        {"states", findings.states},
+        {"transitions", findings.transitions},
+        {"scenarios", findings.scenarios},
+        {"every_fault", findings.every_fault},
+        {"explorations", findings.explorations}};
+    terminal.line(document.dump());
   }
   return findings;
 }
-
-}  // namespace
 
 int check_problem(const problem::Problem& problem, const CheckOptions& options,
                   screen::Terminal& terminal) {
@@ -398,6 +399,93 @@ int check_and_draw(const problem::Problem& problem, const CheckOptions& options,
   terminal.flush();  // whatever becomes of the files
   pictures.draw(album, terminal);
   return findings.violation ? exit_violation : exit_fine;
+}
+
+// --- The command line ---
+
+// Throws UsageError for options of `check` that do not go together.
+void check_together(const OptionParser& parser, const CheckOptions& options) {
+  for (const std::string_view option : {"--script", "--without"}) {
+    if (parser.count(option) == 0 || !options.scenario.empty()) continue;
+    throw UsageError(fmt::format("{}: is of one scenario; name it with --scenario", option));
+  }
+  if (options.every_fault && parser.count("--seeds") > 0) {
+    throw UsageError("--every-fault: is of one seed; name it with --seed, and leave --seeds out");
+  }
+  if (options.every_fault && parser.count("--explore") > 0) {
+    throw UsageError("--every-fault: goes without --explore; give one of the two");
+  }
+}
+
+void choose_seeds_or_searches(const OptionParser& parser, CheckOptions& options) {
+  const bool names_seeds =
+      !options.scenario.empty() || parser.count("--seeds") + parser.count("--seed") +
+                                           parser.count("--nodes") + parser.count("--length") +
+                                           parser.count("--fault") + parser.count("--script") +
+                                           parser.count("--without") >
+                                       0;
+  const bool names_exploration = parser.count("--explore") > 0;
+  options.runs_seeds = names_seeds || !names_exploration;
+  // A program is explored when that is asked for: not each carries its state in its answers.
+  const bool runs_program = problem::is_program(options.implementation);
+  const bool only_runs = names_seeds || runs_program || options.every_fault;
+  if (only_runs && !names_exploration) options.exploration.clear();
+}
+
+}  // namespace
+
+int check_command(const problem::Problem& problem, const Words& words) {
+  OptionParser parser(
+      fmt::format("Runs many seeds of the scenarios of {}, and tries every order of events in its "
+                  "explorations. "
+                  "With --seeds or --scenario only the one, with --explore only the other.",
+                  problem.title));
+  RunWords run;
+  PlayerWords player;
+  CheckOptions options;
+  std::string seeds = "100";
+  std::string first = "1";
+  std::string memory = "4000";
+  bool each_verdict = false;
+  std::string jobs = std::to_string(cores());
+  run.add_to(parser, false);
+  parser.add_option("--scenario", "NAME|FILE", options.scenario, "a scenario or a file; none: all");
+  player.add_to(parser, problem);
+  parser.add_option("--seeds", "N", seeds, "how many seeds");
+  parser.add_option("--seed", "S", first, "the first seed");
+  parser.add_flag("--every-fault", options.every_fault,
+                  "of one seed: once as it is, and again with each fault at each moment");
+  parser.add_option("--explore", "NAME", options.exploration, "one exploration, or all");
+  parser.add_option("--memory", "MB", memory, "of an exploration, in MB; it stops there");
+  parser.add_option("--save", "FILE", options.save,
+                    "keep the way to a violation that an exploration found");
+  parser.add_option("--jobs", "N", jobs, "how many threads; the result is the same");
+  parser.add_flag("--names-apart", options.names_apart,
+                  "an exploration tells nodes apart that play the same part");
+  parser.add_flag("--verdicts", each_verdict, "in how many seeds each witness was seen");
+  parser.add_flag("--json", options.json, "one JSON document");
+  page::Pictures pictures;
+  add_diagram_options(parser, pictures);
+  parser.parse(fmt::format("dsys {} check", problem.name), words);
+  pictures.settle(options.json);
+  screen::Terminal terminal;
+  player.yield_scenario_file(options.scenario);
+  const auto implementation = player.named(problem, parser, options.scenario, terminal);
+  if (!implementation) return finished(terminal, exit_violation);
+  options.implementation = *implementation;
+  check_together(parser, options);
+  choose_seeds_or_searches(parser, options);
+  if (each_verdict) options.verdicts = story::VerdictForm::each;
+  options.run = run.options();
+  options.seeds = parse_whole("--seeds", seeds, 1, 1'000'000'000);
+  options.first_seed = parse_whole("--seed", first, 0, seed_max - options.seeds);
+  options.jobs = jobs_of(jobs);
+  options.limits.jobs = options.jobs;
+  options.limits.memory = parse_whole("--memory", memory, 1, 1'000'000) * 1'000'000;
+  const problem::Problem checked = with_scenario_file(problem, options.scenario);
+  return finished(terminal, pictures.are_wanted()
+                                ? check_and_draw(checked, options, pictures, terminal)
+                                : check_problem(checked, options, terminal));
 }
 
 }  // namespace dsys::cli

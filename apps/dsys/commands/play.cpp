@@ -1,9 +1,13 @@
-#include "apps/dsys/commands/play.hpp"
-
+// `dsys PROBLEM play`: the learner acts as the network and chooses which event happens next.
+#include "common/visualizer/play.hpp"
+#include "apps/dsys/commands/commands.hpp"
+#include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/output/play_table.hpp"
+#include "apps/dsys/run_options.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/os/signals.hpp"
@@ -11,8 +15,10 @@
 #include "common/terminal/colors.hpp"
 #include "common/terminal/output_file.hpp"
 #include "common/terminal/terminal.hpp"
+#include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/export.hpp"
 #include "common/visualizer/play_server.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -33,14 +39,13 @@ namespace dsys::cli {
 namespace {
 
 int list_games(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
-  std::vector<std::string> rows;
+  Json rows = Json::array();
   for (const search::Exploration& search : problem.explorations) {
     std::vector<std::string> flaws;
     for (const check::Flaw& flaw : problem.flaws) {
       if (flaw.exploration == search.name) flaws.emplace_back(flaw.name());
     }
-    rows.push_back(fmt::format(R"({{"name":{},"title":{},"flaws":{}}})", json_quoted(search.name),
-                               json_quoted(search.title), story::texts_json(flaws)));
+    rows.push_back({{"name", search.name}, {"title", search.title}, {"flaws", flaws}});
     if (json) continue;
     terminal.line(terminal.styled(screen::Style::strong, search.name));
     terminal.paragraph(search.title, 4);
@@ -48,8 +53,7 @@ int list_games(const problem::Problem& problem, bool json, screen::Terminal& ter
       terminal.labelled("    --break ", fmt::format("{}", fmt::join(flaws, ", ")));
   }
   terminal.line(json
-                    ? fmt::format(R"({{"problem":{},"searches":{}}})", json_quoted(problem.name),
-                                  story::json_array(rows))
+                    ? Json{{"problem", problem.name}, {"searches", rows}}.dump()
                     : fmt::format("\nPlay one: dsys {0} play SEARCH, or dsys {0} play --break FLAW",
                                   problem.name));
   return exit_fine;
@@ -133,7 +137,7 @@ std::optional<std::vector<std::string>> typed_words(const page::Play& game,
   terminal.prompt(fmt::format("{}u (back), s (state), ? (what to fear), {}q (end): ",
                               game.choices().empty() ? "" : "A number, ",
                               game.par() == 0 ? "" : "h (hint), "));
-  const screen::EndsRead interrupt(SIGINT);
+  const ScopedSignalInterrupt interrupt(SIGINT);
   std::string line;
   const bool is_there = read_line(std::cin, line, length_max);
   if (!is_there || isatty(STDIN_FILENO) == 0) terminal.line(printable_line(line, 20));
@@ -192,15 +196,16 @@ void play_in_browser(PlayTable& table, screen::Terminal& terminal) {
     const bool goes_on = !table.game().choices().empty() && !table.has_ended();
     const std::string next =
         fmt::format("Move {}: what happens next?", table.game().chosen().size() + 1);
-    return fmt::format(R"({{"head":{},"said":{},"choices":{},"has_ended":{}}})",
-                       json_quoted(goes_on ? next : table.outcome()), story::texts_json(said),
-                       story::texts_json(sentences_of(table.game())), table.has_ended());
+    return Json{{"head", goes_on ? next : table.outcome()},
+                {"said", said},
+                {"choices", sentences_of(table.game())},
+                {"has_ended", table.has_ended()}};
   };
   page::serve({.page = [&] { return page::html_of(table.album(), game_json({})); },
                .post =
                    [&](const std::string& word) {
                      const std::vector<std::string> said = table.hear(word);
-                     return page::album_json(table.album(), game_json(said));
+                     return page::album_json(table.album(), game_json(said)).dump();
                    },
                .is_done = [&] { return table.has_ended(); }},
               [&](const std::string& address) {
@@ -209,24 +214,24 @@ void play_in_browser(PlayTable& table, screen::Terminal& terminal) {
               });
 }
 
-std::string play_json(const PlayTable& table) {
+Json play_json(const PlayTable& table) {
   const page::Play& game = table.game();
-  return fmt::format(
-      R"({{"problem":{},"exploration":{},"implementation":{},"par":{},"chosen":[{}],"steps":{},)"
-      R"("broken":{},"mistake":{},"choices":{},"replay":{}}})",
-      json_quoted(table.setting().problem.name), json_quoted(table.search().name),
-      json_quoted(table.setting().implementation.word()),
-      game.par() == 0 ? "null" : std::to_string(game.par()), fmt::join(game.chosen(), ","),
-      story::json_array(game.steps()),
-      game.film().is_broken ? json_quoted(game.film().point) : "null",
-      game.mistake() ? json_quoted(game.mistake()->text) : "null",
-      story::texts_json(sentences_of(game)), json_quoted(table.command()));
+  return {{"problem", table.setting().problem.name},
+          {"exploration", table.search().name},
+          {"implementation", table.setting().implementation.word()},
+          {"par", game.par() == 0 ? Json() : Json(game.par())},
+          {"chosen", game.chosen()},
+          {"steps", Json::array_of(game.steps(), Json::raw)},
+          {"broken", game.film().is_broken ? Json(game.film().point) : Json()},
+          {"mistake", game.mistake() ? Json(game.mistake()->text) : Json()},
+          {"choices", sentences_of(game)},
+          {"replay", table.command()}};
 }
 
 int play_at(PlayTable& table, const PlayOptions& options, screen::Terminal& terminal) {
   table.choose_all(options.choices);
   if (options.json) {
-    terminal.line(play_json(table));
+    terminal.line(play_json(table).dump());
   } else if (!options.pictures.are_printed()) {
     options.web ? play_in_browser(table, terminal) : play_in_terminal(table, terminal);
     terminal.line();
@@ -244,8 +249,6 @@ int play_at(PlayTable& table, const PlayOptions& options, screen::Terminal& term
   if (options.pictures.are_wanted()) options.pictures.draw(table.album(), terminal);
   return table.game().film().is_broken ? exit_violation : exit_fine;
 }
-
-}  // namespace
 
 int play(const problem::Problem& problem, const PlayOptions& options, screen::Terminal& terminal) {
   check_playable(problem);
@@ -268,10 +271,64 @@ int play(const problem::Problem& problem, const PlayOptions& options, screen::Te
     terminal.finish();
     const check::RunFailure failure = check::failure_of(error);
     if (!options.json) story::print_failure(failure, terminal);
-    if (options.json)
-      terminal.line(fmt::format(R"({{"failure":{}}})", story::failure_json(failure)));
+    if (options.json) terminal.line(Json{{"failure", story::failure_json(failure)}}.dump());
     return exit_violation;
   }
+}
+
+// The word without an option is a search, a flaw, or the folder of a program.
+void sort_out_game(const problem::Problem& problem, const OptionParser& parser, std::string& word,
+                   PlayOptions& options) {
+  std::error_code ignored;
+  if (find_flaw(problem, word) != nullptr && find_exploration(problem, word) == nullptr &&
+      options.flaw.empty()) {
+    options.flaw.swap(word);
+  } else if (find_exploration(problem, word) != nullptr ||
+             !std::filesystem::is_directory(word, ignored)) {
+    if (!word.empty() && !options.search.empty()) {
+      throw UsageError(
+          fmt::format("{}: is no folder, and --search names the search", in_quotes(word)));
+    }
+    if (!word.empty()) options.search.swap(word);
+  }
+  const bool names_players =
+      !word.empty() || parser.count("--impl") + parser.count("--exec") > 0 ||
+      (!problem.alternatives.empty() && parser.count(problem.alternatives_flag) > 0);
+  if (!options.flaw.empty() && names_players) {
+    throw UsageError("--break: the flaw plays the nodes; leave out who else would");
+  }
+}
+
+}  // namespace
+
+int play_command(const problem::Problem& problem, const Words& words) {
+  OptionParser parser(
+      "You are the network: choose what happens next, and see whether the guarantees hold.");
+  PlayOptions options;
+  PlayerWords player;
+  player.add_to(parser, problem);
+  Option& positional = parser.option("what");
+  positional.help = "a search (see --list), or the folder of a program of yours";
+  positional.placeholder = "SEARCH|DIR";
+  parser.add_option("--search", "NAME", options.search, "where the game begins, beside a folder");
+  parser.add_option("--break", "FLAW", options.flaw, "find the way in which this flaw breaks");
+  parser.add_flag("--list", options.list, "list the searches, and the flaws that break in each");
+  parser.add_flag("--web", options.web, "play in a browser; the page is served on 127.0.0.1");
+  parser.add_flag("--any-fault", options.any_fault,
+                  "more than the search allows: even the reference may break");
+  parser.add_option("--choices", "LIST", options.choices, "make these choices first: 3,1,2");
+  parser.add_option("--save", "FILE", options.save, "keep the way, for demo --replay");
+  parser.add_flag("--json", options.json, "how it stands after --choices; nothing is asked");
+  add_diagram_options(parser, options.pictures);
+  parser.parse(fmt::format("dsys {} play", problem.name), words);
+  options.pictures.settle(options.json);
+  sort_out_game(problem, parser, player.place, options);
+  screen::Terminal terminal;
+  std::string scenario;
+  const auto implementation = player.named(problem, parser, scenario, terminal);
+  if (!implementation) return finished(terminal, exit_violation);
+  options.implementation = *implementation;
+  return finished(terminal, play(problem, options, terminal));
 }
 
 }  // namespace dsys::cli

@@ -2,11 +2,14 @@
 #include "apps/dsys/engine_commands/engine_commands.hpp"
 #include "apps/dsys/engine_commands/run_printer.hpp"
 #include "common/core/exit_status.hpp"
+#include "common/engines/catalog.hpp"
+#include "common/engines/run.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/narration/verdict_printer.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
+#include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/terminal.hpp"
 
@@ -74,7 +77,7 @@ int demo_for_programs(const Offer& offer, cli::DemoOptions options, screen::Term
   options.on_engine = [&](const problem::RunRequest& request) {
     return run(offer, request, audience);
   };
-  options.engine_json = engine_member(offer);
+  options.engine_json = engine_json(offer);
   return cli::demo(offer.problem, std::move(options), terminal);
 }
 

@@ -1,14 +1,16 @@
 #include "apps/dsys/engine_commands/engine_commands.hpp"
 
-#include "apps/dsys/commands/break.hpp"
-#include "apps/dsys/commands/demo.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/engines/catalog.hpp"
-#include "common/engines/engine_options.hpp"
-#include "common/terminal/terminal.hpp"
+#include "common/engines/engine.hpp"
+#include "common/net/run_resources.hpp"
+#include "common/os/external_error.hpp"
+#include "common/problem/problem.hpp"
 
 #include <algorithm>
 #include <csignal>
+#include <functional>
+#include <string_view>
 #include <utility>
 
 namespace dsys::live {
@@ -17,7 +19,7 @@ namespace dsys::live {
 int status_of(const std::function<int()>& verb) {
   try {
     return verb();
-  } catch (const net::Failure& failure) {
+  } catch (const ExternalError& failure) {
     screen::complain(failure.what());
     return exit_not_judged;
   } catch (const net::Interrupted& interrupted) {

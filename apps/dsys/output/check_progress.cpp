@@ -1,8 +1,5 @@
 #include "apps/dsys/output/check_progress.hpp"
 
-#include "common/problem/implementation_choice.hpp"
-#include "common/problem/problem.hpp"
-
 #include <fmt/format.h>
 
 #include <cstddef>
