@@ -18,11 +18,9 @@ dsys_library(problem USES model_checker node_protocol)
 
 dsys_library(narration USES problem)
 dsys_library(visualizer USES narration net EXTERNAL dsys_page_files)
-dsys_library(study USES narration)
-dsys_library(interview SOURCES study/interview/*.cpp USES study EXTERNAL dsys_interview_files)
+dsys_library(study SOURCES study/*.cpp study/*/*.cpp USES narration EXTERNAL dsys_interview_files)
 dsys_library(starter_kits USES study EXTERNAL dsys_kit_files dsys_solution_files)
-dsys_library(grading USES starter_kits visualizer)
-dsys_library(classroom SOURCES grading/classroom/*.cpp USES grading)
+dsys_library(grading SOURCES grading/*.cpp grading/*/*.cpp USES starter_kits visualizer)
 dsys_library(engines USES narration net)
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})

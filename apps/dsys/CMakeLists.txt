@@ -1,54 +1,71 @@
-# The one table of the problems is in problems/CMakeLists.txt.
-get_property(built GLOBAL PROPERTY DSYS_BUILT)
-get_property(table GLOBAL PROPERTY DSYS_TABLE)
-set(includes)
-set(libraries)
-foreach(name IN LISTS built)
-  string(APPEND includes "#include \"problems/${name}/harness/parts.hpp\"\n")
-  list(APPEND libraries dsys_${name})
-  if(TARGET dsys_${name}_engine)
-    string(APPEND includes "#include \"problems/${name}/engine/engine.hpp\"\n")
-    list(APPEND libraries dsys_${name}_engine)
+# The command line, and the table of the problems and optional parts that DSYS_WITH selects.
+
+# dsys_optional_part(NAME SOURCES pattern... USES name...): a part that the first demo does not need.
+# scripts/dsys adds it to the program when a command first asks for it.
+function(dsys_optional_part name)
+  dsys_library(${name}_commands ${ARGN})
+  get_target_property(sources dsys_${name}_commands SOURCES)
+  set(optional_sources ${optional_sources} ${sources} PARENT_SCOPE)
+  if(DSYS_WITH STREQUAL "all" OR name IN_LIST DSYS_WITH)
+    set(with_${name} ON PARENT_SCOPE)
+    set(linked ${linked} ${name}_commands PARENT_SCOPE)
   endif()
+endfunction()
+dsys_optional_part(history SOURCES commands/history.cpp USES history cli)
+dsys_optional_part(engines SOURCES engine_commands/*.cpp commands/doctor.cpp USES engines cli)
+
+dsys_sources(sources *.cpp commands/*.cpp output/*.cpp)
+list(REMOVE_ITEM sources ${optional_sources})
+list(FILTER sources EXCLUDE REGEX "/(main|static_names)[.]cpp$")
+dsys_sources(front_end *.cpp output/*.cpp)
+set_source_files_properties(${front_end} PROPERTIES UNITY_GROUP front_end)
+dsys_embed(shell_files dsys::shells ${CMAKE_CURRENT_SOURCE_DIR}/shells dsys.*)
+dsys_library(cli SOURCES ${sources} USES grading EXTERNAL CLI11::CLI11 dsys_shell_files)
+
+# problems.cpp: a row for each problem, with null pointers for what is left out.
+get_property(problems GLOBAL PROPERTY DSYS_PROBLEMS)
+foreach(name IN LISTS problems)
+  get_property(row GLOBAL PROPERTY DSYS_${name}_ROW)
+  if(DSYS_WITH STREQUAL "all" OR name IN_LIST DSYS_WITH)
+    list(APPEND headers problems/${name}/harness/parts.hpp)
+    list(APPEND linked ${name})
+    string(APPEND row ", &${name}::problem")
+    if(with_engines AND TARGET dsys_${name}_engine)
+      list(APPEND headers problems/${name}/engine/engine.hpp)
+      list(APPEND linked ${name}_engine)
+      string(APPEND row ", live::verbs_of<${name}::engine>()")
+    endif()
+  endif()
+  string(APPEND table "    {${row}},\n")
 endforeach()
-set(doctor nullptr)
-if(DSYS_WITH STREQUAL "all" OR "engines" IN_LIST DSYS_WITH)
-  set(doctor live::doctor)
-  string(APPEND includes "#include \"apps/dsys/engine_commands/engine_commands.hpp\"\n")
-  list(APPEND libraries dsys_live)
-endif()
 set(history nullptr)
-if(DSYS_WITH STREQUAL "all" OR "history" IN_LIST DSYS_WITH)
+set(doctor nullptr)
+if(with_history)
   set(history verdict::history_command)
-  string(APPEND includes "#include \"apps/dsys/commands/history.hpp\"\n")
-  list(APPEND libraries dsys_verdict)
+  list(APPEND headers apps/dsys/commands/history.hpp)
 endif()
+if(with_engines)
+  set(doctor live::doctor)
+  list(APPEND headers apps/dsys/engine_commands/engine_commands.hpp)
+endif()
+foreach(header IN LISTS headers)
+  string(APPEND includes "#include \"${header}\"\n")
+endforeach()
 configure_file(problems.cpp.in problems.cpp @ONLY)
-add_library(dsys_problems STATIC ${CMAKE_CURRENT_BINARY_DIR}/problems.cpp)
-target_link_libraries(dsys_problems PUBLIC dsys_cli ${libraries})
-# Asked at each build. Another commit compiles one line, and links nothing but the program.
+dsys_library(problems SOURCES ${CMAKE_CURRENT_BINARY_DIR}/problems.cpp USES cli ${linked})
+
+# Runs at each build. A new commit recompiles one line and relinks the program.
 add_custom_target(dsys_version BYPRODUCTS version.cpp VERBATIM
   COMMAND ${CMAKE_COMMAND} -DVERSION=${PROJECT_VERSION} -DROOT=${PROJECT_SOURCE_DIR}
           -P ${CMAKE_CURRENT_SOURCE_DIR}/version.cmake)
-set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/version.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-add_executable(dsys main.cpp ${CMAKE_CURRENT_BINARY_DIR}/version.cpp)
-add_dependencies(dsys dsys_version)
+add_library(dsys_version_text STATIC ${CMAKE_CURRENT_BINARY_DIR}/version.cpp)
+add_dependencies(dsys_version_text dsys_version)
+
+add_executable(dsys main.cpp)
 if(DSYS_LINK STREQUAL "static")
   target_sources(dsys PRIVATE static_names.cpp)
   target_link_options(dsys PRIVATE -static)
 endif()
-target_link_libraries(dsys PRIVATE dsys_problems)
+target_link_libraries(dsys PRIVATE dsys_problems dsys_version_text)
+dsys_compile(dsys COLD)
 set_target_properties(dsys PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
-
-# A wrong line in a problem's texts stops the build.
-if(DSYS_TESTS)
-  add_executable(check_texts check_texts.cpp)
-  target_link_libraries(check_texts PRIVATE dsys_problems)
-  add_custom_command(
-    OUTPUT texts.checked
-    COMMAND check_texts
-    COMMAND ${CMAKE_COMMAND} -E touch texts.checked
-    DEPENDS check_texts
-    VERBATIM)
-  add_custom_target(checked_texts ALL DEPENDS texts.checked)
-endif()

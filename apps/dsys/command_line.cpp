@@ -11,8 +11,8 @@
 #include "common/core/exit_status.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/problem/problem.hpp"
-#include "common/terminal/folding.hpp"
 #include "common/terminal/paging.hpp"
+#include "common/terminal/wrapping.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

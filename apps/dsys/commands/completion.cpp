@@ -93,7 +93,7 @@ void offer_players(const problem::Problem& problem, Offers& offers) {
 // Each by as many words of its head as tell it from those before it.
 void offer_sections(const problem::Problem& problem, Offers& offers) {
   Words earlier;
-  for (const study::Section& section : study::sections_of(problem.reading)) {
+  for (const screen::Section& section : screen::sections_of(problem.reading)) {
     const std::string head = in_small_letters(section.head);
     std::size_t end = head.find_first_of(" ,:");
     const auto begins_alike = [&](const std::string& other) {

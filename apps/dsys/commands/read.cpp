@@ -31,17 +31,17 @@ struct ReadOptions {
   bool plain = false;  // neither colour nor box characters nor a pager
 };
 
-std::span<const study::Section> section_named(std::string_view name,
-                                              std::span<const study::Section> sections,
-                                              const problem::Problem& problem) {
+std::span<const screen::Section> section_named(std::string_view name,
+                                               std::span<const screen::Section> sections,
+                                               const problem::Problem& problem) {
   const std::string wanted = in_small_letters(name);
   const auto found =
-      std::find_if(sections.begin(), sections.end(), [&](const study::Section& section) {
+      std::find_if(sections.begin(), sections.end(), [&](const screen::Section& section) {
         return in_small_letters(section.head).starts_with(wanted);
       });
   if (found != sections.end()) return {found, 1};
   std::string heads;
-  for (const study::Section& section : sections) {
+  for (const screen::Section& section : sections) {
     heads.append(heads.empty() ? "" : " | ").append(section.head);
   }
   throw UsageError(
@@ -49,36 +49,36 @@ std::span<const study::Section> section_named(std::string_view name,
                   in_quotes(name), problem.name, heads));
 }
 
-screen::Style style_of(study::TextStyle style) {
+screen::Style style_of(screen::TextStyle style) {
   switch (style) {
-    case study::TextStyle::plain:
+    case screen::TextStyle::plain:
       return screen::Style::plain;
-    case study::TextStyle::title:
-    case study::TextStyle::head:
-    case study::TextStyle::strong:
+    case screen::TextStyle::title:
+    case screen::TextStyle::head:
+    case screen::TextStyle::strong:
       return screen::Style::strong;
-    case study::TextStyle::emphasis:
+    case screen::TextStyle::emphasis:
       return screen::Style::emphasis;
-    case study::TextStyle::code:
+    case screen::TextStyle::code:
       return screen::Style::node;
-    case study::TextStyle::link:
+    case screen::TextStyle::link:
       return screen::Style::link;
-    case study::TextStyle::faint:
+    case screen::TextStyle::faint:
       return screen::Style::faint;
   }
   return screen::Style::plain;
 }
 
 std::string rendered(std::string_view text, bool plain, const screen::Terminal& terminal) {
-  study::MarkdownOptions options{.width = terminal.width()};
+  screen::MarkdownOptions options{.width = terminal.width()};
   if (!plain) options.box_characters = terminal.unicode();
   if (!plain && terminal.colour()) {
-    options.paint = [&terminal](study::TextStyle style, std::string_view part) {
+    options.paint = [&terminal](screen::TextStyle style, std::string_view part) {
       return terminal.styled(style_of(style), part);
     };
   }
   std::string out;
-  for (const std::string& line : study::render_markdown(text, options)) out += line + '\n';
+  for (const std::string& line : screen::render_markdown(text, options)) out += line + '\n';
   return out;
 }
 
@@ -98,13 +98,13 @@ double show_markdown(std::string_view markdown, bool plain, screen::Terminal& te
 
 int read_study_text(const problem::Problem& problem, const ReadOptions& options,
                     screen::Terminal& terminal) {
-  const std::vector<study::Section> sections = study::sections_of(problem.reading);
+  const std::vector<screen::Section> sections = screen::sections_of(problem.reading);
   if (options.list) {
-    for (const study::Section& section : sections) terminal.line(section.head);
+    for (const screen::Section& section : sections) terminal.line(section.head);
     return exit_fine;
   }
   const bool is_whole = options.section.empty();
-  const std::span<const study::Section> shown =
+  const std::span<const screen::Section> shown =
       is_whole ? std::span(sections) : section_named(options.section, sections, problem);
   const std::string_view text = is_whole ? problem.reading : shown.front().text;
   const double share = show_markdown(text, options.plain, terminal);
@@ -112,7 +112,7 @@ int read_study_text(const problem::Problem& problem, const ReadOptions& options,
   if (is_whole && !terminal.height()) return exit_fine;
   const auto read = static_cast<std::size_t>(share * static_cast<double>(text.size()));
   study::note_progress(problem.name, [&](study::ProblemProgress& progress) {
-    for (const study::Section& section : shown) {
+    for (const screen::Section& section : shown) {
       const auto end =
           static_cast<std::size_t>(section.text.data() + section.text.size() - text.data());
       if (end <= read) progress.sections_read.emplace(section.head);
