@@ -3,6 +3,7 @@
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
+#include "common/core/text.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/starter_kits/kit.hpp"
 

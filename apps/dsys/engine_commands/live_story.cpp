@@ -1,5 +1,6 @@
 #include "apps/dsys/engine_commands/live_story.hpp"
 
+#include "common/core/text.hpp"
 #include "common/narration/story_printer.hpp"
 #include "common/trace/event.hpp"
 
