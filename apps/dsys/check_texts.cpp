@@ -1,9 +1,9 @@
 // Run by the build: names the first wrong line in each problem's scenarios, stories, grading and
 // interview.
 #include "apps/dsys/problems.hpp"
-#include "common/study/interview/guide.hpp"
-#include "common/problem/scenario_text.hpp"
 #include "common/narration/flaw_story.hpp"
+#include "common/problem/scenario_text.hpp"
+#include "common/study/interview/guide.hpp"
 
 #include <cstdio>
 #include <exception>
