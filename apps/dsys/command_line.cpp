@@ -7,6 +7,7 @@
 #include "apps/dsys/problem_command.hpp"
 #include "apps/dsys/problem_lookup.hpp"
 #include "apps/dsys/usage.hpp"
+#include "apps/dsys/version.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/os/shell_quoting.hpp"
@@ -94,7 +95,7 @@ bool is_verb_of_problem(std::span<const PlannedProblem> problems, const Words& w
          (words[0] == "grade" && !std::filesystem::exists(words[1] + "/dsys.json", ignored));
 }
 
-int dispatch(std::span<const PlannedProblem> problems, const Extras& extras, Words words) {
+int dispatch(std::span<const PlannedProblem> problems, Words words) {
   if (words.empty()) return list_problems_command(problems, {});
   if (is_verb_of_problem(problems, words)) return command_of_problem(problems, std::move(words));
   const VerbWord word(words[0]);
@@ -108,17 +109,17 @@ int dispatch(std::span<const PlannedProblem> problems, const Extras& extras, Wor
   if (word == "read" && !words.empty() && VerbWord(words[0]) == "interview") {
     return read_interview_command({words.begin() + 1, words.end()});
   }
-  if (word == "history") return history_command(extras, std::move(words));
-  if (word == "doctor") return doctor_command(extras, words);
-  if (word == "completion") return completion_command({problems, extras, dispatch}, words);
-  if (word == "manual") return manual_command({problems, extras, dispatch}, words);
+  if (word == "history") return history_command(words);
+  if (word == "doctor") return doctor_command(words);
+  if (word == "completion") return completion_command({problems, dispatch}, words);
+  if (word == "manual") return manual_command({problems, dispatch}, words);
   if (word == "--json") return list_problems_command(problems, {"--json"});
-  if (word == "--version") throw Answered{fmt::format("dsys {}\n", extras.version)};
+  if (word == "--version") throw Answered{fmt::format("dsys {}\n", version())};
   if (word == "help" && !words.empty() && words[0] == "history") {
-    return history_command(extras, {"check", "--help"});
+    return history_command({"check", "--help"});
   }
   if (word == "help" && words.size() == 1 && (words[0] == "completion" || words[0] == "manual")) {
-    return dispatch(problems, extras, {words[0], "--help"});
+    return dispatch(problems, {words[0], "--help"});
   }
   if (word == "--help" || word == "-h" || word == "help")
     return general_help_command(problems, words);
@@ -126,9 +127,9 @@ int dispatch(std::span<const PlannedProblem> problems, const Extras& extras, Wor
   return command_of_problem(problems, std::move(words));
 }
 
-int answer(std::span<const PlannedProblem> problems, const Extras& extras, Words words) {
+int answer(std::span<const PlannedProblem> problems, Words words) {
   try {
-    return dispatch(problems, extras, std::move(words));
+    return dispatch(problems, std::move(words));
   } catch (const Answered& answered) {
     screen::Terminal terminal;
     const screen::Paging paging(terminal);
@@ -140,9 +141,9 @@ int answer(std::span<const PlannedProblem> problems, const Extras& extras, Words
 
 }  // namespace
 
-int run_command_line(std::span<const PlannedProblem> problems, const Extras& extras, Words words) {
+int run_command_line(std::span<const PlannedProblem> problems, Words words) {
   try {
-    return answer(problems, extras, std::move(words));
+    return answer(problems, std::move(words));
   } catch (const UsageError& error) {
     screen::complain(error.what());
     return exit_usage;

@@ -1,7 +1,7 @@
 // The program: parse, call, exit status.
 #include "apps/dsys/command_line.hpp"
+#include "apps/dsys/left_out.hpp"
 #include "apps/dsys/problems.hpp"
-#include "apps/dsys/version.hpp"
 #include "common/core/exit_status.hpp"
 
 #include <csignal>
@@ -38,9 +38,8 @@ int main(int count, char** words) {
   make_ourselves_at_home();
   try {
     const std::vector<std::string> arguments(words + 1, words + count);
-    dsys::cli::Extras extras = dsys::extras();
-    extras.version = dsys::version();
-    return dsys::cli::run_command_line(dsys::all_problems(), extras, arguments);
+    dsys::cli::remember_arguments(arguments);
+    return dsys::cli::run_command_line(dsys::all_problems(), arguments);
   } catch (const std::exception& error) {
     (void)std::fprintf(stderr, "dsys: internal error: %s; please report this.\n", error.what());
     return dsys::exit_internal;

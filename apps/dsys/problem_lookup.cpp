@@ -1,11 +1,12 @@
 #include "apps/dsys/problem_lookup.hpp"
 
+#include "apps/dsys/left_out.hpp"
 #include "apps/dsys/problem_aliases.hpp"
 #include "apps/dsys/problem_command.hpp"
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/study/interview/course.hpp"
+#include "common/study/course.hpp"
 
 #include <fmt/format.h>
 
@@ -30,7 +31,7 @@ const PlannedProblem& problem_named(std::span<const PlannedProblem> problems,
                                     const std::string& word) {
   const PlannedProblem* const found = find_problem(problems, word);
   if (found == nullptr) refuse_problem(problems, word);
-  if (found->problem == nullptr) refuse_left_out(found->name);
+  if (found->problem == nullptr) require_left_out(found->name);
   return *found;
 }
 
@@ -67,12 +68,6 @@ void refuse_problem(std::span<const PlannedProblem> problems, const std::string&
   throw UsageError(fmt::format("{}: there is no such problem; {} (`dsys list` shows all)",
                                in_quotes(word),
                                right_name(word, names_of(problems, &PlannedProblem::name))));
-}
-
-void refuse_left_out(std::string_view name) {
-  throw UsageError(fmt::format(
-      "{0} was left out when this program was built; `scripts/dsys {0}` in the sources adds it",
-      name));
 }
 
 }  // namespace dsys::cli

@@ -24,7 +24,4 @@ std::vector<const problem::Problem*> course_of(std::span<const PlannedProblem> p
 // Throws UsageError that suggests what the word may have meant.
 [[noreturn]] void refuse_problem(std::span<const PlannedProblem> problems, const std::string& word);
 
-// Throws UsageError that says how to add the problem or subcommand to the build.
-[[noreturn]] void refuse_left_out(std::string_view name);
-
 }  // namespace dsys::cli

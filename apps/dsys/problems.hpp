@@ -1,16 +1,13 @@
-// What this program has: the one table of the ten problems, and the commands beside them.
+// The table of problems. CMake generates its definition from problems/CMakeLists.txt.
 #pragma once
 
-#include "apps/dsys/command_line.hpp"
 #include "apps/dsys/planned_problem.hpp"
 
 #include <vector>
 
 namespace dsys {
 
-// In study order. Those that are not there yet have no problem behind them.
+// In study order. A problem that the build left out has a null pointer.
 std::vector<cli::PlannedProblem> all_problems();
-
-cli::Extras extras();
 
 }  // namespace dsys

@@ -1,5 +1,6 @@
 #include "apps/dsys/run_options.hpp"
 
+#include "apps/dsys/left_out.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
@@ -120,9 +121,7 @@ void EngineWords::take_metrics_port(Words& words) {
 
 const LiveVerbs& EngineWords::built_in(const LiveVerbs* live) {
   if (live != nullptr) return *live;
-  throw UsageError(
-      "the engines were left out when this program was built; `scripts/dsys doctor` in the sources "
-      "adds them");
+  require_left_out("engines");
 }
 
 void EngineWords::refuse(const problem::Problem& problem, const Words& words) {

@@ -29,7 +29,7 @@ struct Reply {
 Reply inquire(const Commands& commands, Words words) {
   Inquiry inquiry;
   try {
-    (void)commands.dispatch(commands.problems, commands.extras, std::move(words));
+    (void)commands.dispatch(commands.problems, std::move(words));
   } catch (const Usage& usage) {
     return {.usage = usage};
   } catch (const Answered&) {  // with a text of its own, as a command that only leads to others

@@ -63,8 +63,7 @@ std::vector<std::string_view> help_topic_names();
 // The whole command line of this program. A path is the words after `dsys`: {"raft", "demo"}.
 struct Commands {
   std::span<const PlannedProblem> problems;
-  const Extras& extras;
-  int (*dispatch)(std::span<const PlannedProblem>, const Extras&, Words) = nullptr;
+  int (*dispatch)(std::span<const PlannedProblem>, Words) = nullptr;
 
   // None if that is no command, or one that only leads to others.
   std::optional<Usage> usage_of(Words path) const;

@@ -2,8 +2,9 @@
 
 #include "common/core/text.hpp"
 #include "common/problem/problem.hpp"
-#include "common/study/interview/course.hpp"
-#include "common/study/interview/guide.hpp"
+#include "common/study/course.hpp"
+#include "common/study/interview_rules.hpp"
+#include "common/study/interview_texts.hpp"
 #include "common/study/quiz.hpp"
 #include "common/terminal/markdown_sections.hpp"
 #include "common/terminal/terminal.hpp"

@@ -161,6 +161,7 @@ step_template() {
     scripts/dev/check_rules
     scripts/test tickets
     scripts/dsys tickets demo
+    scripts/dsys lb play --help  # the program asks the script for a problem, and then for a part
     run_tests build/default -R '^(readme/problems/tickets/|solutions/tickets/python)'
   )
 }

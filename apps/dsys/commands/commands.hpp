@@ -13,7 +13,6 @@
 namespace dsys::cli {
 
 struct Commands;
-struct Extras;
 
 // `dsys PROBLEM SUBCOMMAND`. `live` is null if the problem has no engine in this build.
 int demo_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words);
@@ -47,10 +46,8 @@ int general_help_command(std::span<const PlannedProblem> problems, Words topic);
 int read_interview_command(const Words& words);
 int completion_command(const Commands& commands, const Words& words);
 int manual_command(const Commands& commands, const Words& words);
-
-// In optional_commands.cpp.
-int doctor_command(const Extras& extras, const Words& words);
-int history_command(const Extras& extras, Words words);
+int doctor_command(const Words& words);
+int history_command(const Words& words);
 
 // Flushes the terminal, which throws UsageError if the output cannot be written, and returns
 // `status`.

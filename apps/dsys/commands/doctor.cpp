@@ -1,3 +1,4 @@
+#include "apps/dsys/commands/commands.hpp"
 #include "apps/dsys/engine_commands/engine_commands.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
@@ -72,8 +73,6 @@ void print_finding(const Finding& finding, screen::Terminal& terminal) {
   }
 }
 
-}  // namespace
-
 int doctor(bool json, screen::Terminal& terminal) {
   return status_of([&] {
     Json rows = Json::array();
@@ -87,4 +86,16 @@ int doctor(bool json, screen::Terminal& terminal) {
   });
 }
 
+}  // namespace
 }  // namespace dsys::live
+
+int dsys::cli::doctor_command(const Words& words) {
+  OptionParser parser(
+      "Says which real systems are installed, how to get the others, and what runs on\neach, such "
+      "as `dsys lock demo --engine etcd`.");
+  bool json = false;
+  parser.add_flag("--json", json, "one JSON document");
+  parser.parse("dsys doctor", words);
+  screen::Terminal terminal;
+  return finished(terminal, live::doctor(json, terminal));
+}

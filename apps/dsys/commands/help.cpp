@@ -333,7 +333,7 @@ int general_help_command(std::span<const PlannedProblem> problems, Words topic) 
   if (topic.size() > 1 && (is_of_faults || find_problem(problems, topic[1]) != nullptr)) {
     return help_command(problem_named(problems, topic[1]).problem(), {topic[0]});
   }
-  if (topic[0] == "doctor" || topic[0].starts_with("engine")) return doctor_command({}, {"--help"});
+  if (topic[0] == "doctor" || topic[0].starts_with("engine")) return doctor_command({"--help"});
   if (topic[0] == "progress") return progress_command(problems, {"--help"});
   if (topic[0] == "plan") return plan_command(problems, {"--help"});
   if (topic[0] == "interview") return drawn_interview_command(problems, {"--help"});

@@ -1,5 +1,4 @@
-#include "apps/dsys/commands/history.hpp"
-
+// `dsys history check` and `dsys history sort`.
 #include "apps/dsys/commands/commands.hpp"
 #include "apps/dsys/usage.hpp"
 #include "common/core/error.hpp"
@@ -14,10 +13,7 @@
 #include <algorithm>
 #include <string>
 
-namespace dsys::verdict {
-
-using cli::Words;
-
+namespace dsys::cli {
 namespace {
 
 constexpr const char* history_help = R"(Judges histories of concurrent operations, of any system.
@@ -78,15 +74,15 @@ level; 1 not; 2 not a history, or too much to decide.
 
 std::string check_footer() {
   std::string text = "\nModels:\n";
-  for (const HistoryModel& one : history_models()) {
+  for (const verdict::HistoryModel& one : verdict::history_models()) {
     text += fmt::format("  {:<15} {}\n", one.name, one.summary);
   }
   return text + record_help;
 }
 
 // With the options that both verbs have.
-void parse_with_file(cli::OptionParser& parser, const std::string& command, const Words& words,
-                     HistoryOptions& options) {
+void parse_with_file(OptionParser& parser, const std::string& command, const Words& words,
+                     verdict::HistoryOptions& options) {
   std::string memory = std::to_string(default_memory_limit());
   parser.add_option("file", "FILE", options.file, "the history; none, or -: standard input");
   parser.add_option("--format", "NAME", options.format,
@@ -103,10 +99,10 @@ void parse_with_file(cli::OptionParser& parser, const std::string& command, cons
 }
 
 int history_check_command(const Words& words) {
-  cli::OptionParser parser(
+  OptionParser parser(
       "Judges whether a history could be that of a correct object (whether it is\n"
       "linearizable), or of transactions with the isolation that was promised.");
-  HistoryOptions options;
+  verdict::HistoryOptions options;
   parser.add_option("--model", "NAME", options.model, "what the object is (see below)").required();
   parser.add_option("--initial", "VALUE", options.initial,
                     "what a register holds at first, as JSON; the total\n"
@@ -124,32 +120,32 @@ int history_check_command(const Words& words) {
   parser.footer(check_footer());
   parse_with_file(parser, "dsys history check", words, options);
   screen::Terminal terminal;
-  return cli::finished(terminal, check_history(options, terminal));
+  return finished(terminal, verdict::check_history(options, terminal));
 }
 
 int history_sort_command(const Words& words) {
-  cli::OptionParser parser(
+  OptionParser parser(
       "Prints the records of a history in the order of their \"time\", which must be that\n"
       "of one clock. Records of one time keep their order.");
   parser.footer("  cat client*.log | dsys history sort | dsys history check --model register");
-  HistoryOptions options;
+  verdict::HistoryOptions options;
   parse_with_file(parser, "dsys history sort", words, options);
   screen::Terminal terminal;
-  return cli::finished(terminal, sort_history(options, terminal));
+  return finished(terminal, verdict::sort_history(options, terminal));
 }
 
 }  // namespace
 
-int history_command(Words words) {
+int history_command(const Words& words) {
   const bool asks = words.empty() || words[0] == "--help" || words[0] == "-h";
-  if (asks) throw cli::Answered{history_help};
-  const cli::VerbWord word(words[0]);
-  words.erase(words.begin());
-  if (word == "check") return history_check_command(words);
-  if (word == "sort") return history_sort_command(words);
+  if (asks) throw Answered{history_help};
+  const VerbWord word(words[0]);
+  const Words rest(words.begin() + 1, words.end());
+  if (word == "check") return history_check_command(rest);
+  if (word == "sort") return history_sort_command(rest);
   throw UsageError(fmt::format(
       "{}: history has no such verb; dsys history check [FILE] --model NAME, or sort [FILE]",
       in_quotes(word)));
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::cli

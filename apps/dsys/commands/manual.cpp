@@ -4,6 +4,7 @@
 #include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/planned_problem.hpp"
 #include "apps/dsys/usage.hpp"
+#include "apps/dsys/version.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/os/atomic_file.hpp"
@@ -152,7 +153,7 @@ void add_commands(const Commands& commands, const Words& path, ManPage& page) {
 }
 
 ManPage man_page_of(const Commands& commands, const problem::Problem& problem) {
-  ManPage page(fmt::format("dsys-{}", problem.name), problem.title, commands.extras.version);
+  ManPage page(fmt::format("dsys-{}", problem.name), problem.title, version());
   page.head("SYNOPSIS");
   page.paragraph(fmt::format("`dsys {}` [VERB] [OPTIONS]", problem.name));
   page.head("DESCRIPTION");
@@ -200,8 +201,7 @@ void add_ending(ManPage& page) {
 
 ManPage first_man_page(const Commands& commands,
                        const std::vector<const problem::Problem*>& problems) {
-  ManPage page("dsys", "distributed-systems interview problems that run and break",
-               commands.extras.version);
+  ManPage page("dsys", "distributed-systems interview problems that run and break", version());
   add_beginning(page);
   page.head("PROBLEMS");
   for (const PlannedProblem& one : commands.problems) {

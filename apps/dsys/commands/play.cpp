@@ -1,5 +1,5 @@
 // `dsys PROBLEM play`: the learner acts as the network and chooses which event happens next.
-#include "common/visualizer/play.hpp"
+#include "common/visualizer/play/play.hpp"
 #include "apps/dsys/commands/commands.hpp"
 #include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/output/play_table.hpp"
@@ -17,7 +17,7 @@
 #include "common/terminal/terminal.hpp"
 #include "common/visualizer/diagrams.hpp"
 #include "common/visualizer/export.hpp"
-#include "common/visualizer/play_server.hpp"
+#include "common/visualizer/play/play_server.hpp"
 #include "common/visualizer/recording.hpp"
 
 #include <fmt/format.h>

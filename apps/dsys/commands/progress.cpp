@@ -6,7 +6,7 @@
 #include "common/core/exit_status.hpp"
 #include "common/formats/json.hpp"
 #include "common/problem/problem.hpp"
-#include "common/study/interview/course.hpp"
+#include "common/study/course.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"

@@ -5,7 +5,7 @@
 #include "common/core/exit_status.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/problem.hpp"
-#include "common/study/interview/texts.hpp"
+#include "common/study/interview_texts.hpp"
 #include "common/study/progress.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/markdown.hpp"

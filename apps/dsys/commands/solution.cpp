@@ -1,6 +1,6 @@
 // `dsys PROBLEM solution`: shows a full-score solution beside the learner's program.
 
-#include "common/starter_kits/solution.hpp"
+#include "common/starter_kits/solution_viewer/solution.hpp"
 #include "apps/dsys/commands/commands.hpp"
 #include "apps/dsys/option_parser.hpp"
 #include "common/core/exit_status.hpp"

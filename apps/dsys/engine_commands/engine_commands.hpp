@@ -19,7 +19,6 @@ class Offer;
 int demo(const Offer& offer, cli::DemoOptions options, screen::Terminal& terminal);
 int break_flaw(const Offer& offer, const cli::BreakOptions& options, screen::Terminal& terminal);
 int list(const Offer& offer, bool json, screen::Terminal& terminal);
-int doctor(bool json, screen::Terminal& terminal);
 
 // Calls a verb. What ends it early, a failure of the system or a signal, is said in one line.
 int status_of(const std::function<int()>& verb);

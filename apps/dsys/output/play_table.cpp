@@ -6,7 +6,7 @@
 #include "common/formats/statements.hpp"
 #include "common/narration/counterexample_printer.hpp"
 #include "common/os/shell_quoting.hpp"
-#include "common/visualizer/node_states.hpp"
+#include "common/visualizer/play/node_states.hpp"
 #include "common/visualizer/record_run.hpp"
 
 #include <fmt/format.h>

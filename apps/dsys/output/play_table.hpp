@@ -4,7 +4,7 @@
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
 #include "common/visualizer/diagrams.hpp"
-#include "common/visualizer/play.hpp"
+#include "common/visualizer/play/play.hpp"
 #include "common/visualizer/recording.hpp"
 
 #include <string>

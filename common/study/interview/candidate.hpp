@@ -2,8 +2,8 @@
 // screen.
 #pragma once
 
-#include "common/study/interview/rules.hpp"
 #include "common/study/interview/voice.hpp"
+#include "common/study/interview_rules.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -57,7 +57,8 @@ class Candidate {
 // Reads lines from the open file. Its end, and Ctrl-C, are a `q`.
 std::unique_ptr<Candidate> candidate_at(int keyboard, Voice voice);
 
-// common/study/interview/README.md has the form of a script. Throws UsageError that names its wrong line.
+// common/study/interview/README.md has the form of a script. Throws UsageError that names its wrong
+// line.
 std::unique_ptr<Candidate> candidate_of_script(std::string_view name, std::string_view text,
                                                Voice voice);
 

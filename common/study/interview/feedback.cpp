@@ -1,6 +1,6 @@
 #include "common/study/interview/feedback.hpp"
 
-#include "common/study/interview/course.hpp"
+#include "common/study/course.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

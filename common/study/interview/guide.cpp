@@ -13,8 +13,6 @@
 namespace dsys::interview {
 namespace {
 
-constexpr std::string_view guide_file = "harness/interview.txt";
-
 // With the lines that go on with two blanks.
 struct WholeLine {
   std::size_t number = 0;
@@ -144,10 +142,6 @@ Guide read_guide(std::string file, std::string_view text) {
                                         part.form->questions));
   }
   return guide;
-}
-
-bool has_guide(const Problem& problem) {
-  return !text_of(problem.files, guide_file).empty();
 }
 
 Guide guide_of(const Problem& problem) {

@@ -1,8 +1,9 @@
 // What the interviewer has in hand: a problem's interview.txt. problems/README.md has its form.
 #pragma once
 
-#include "common/study/interview/rules.hpp"
 #include "common/problem/problem.hpp"
+#include "common/study/interview_rules.hpp"
+#include "common/study/interview_texts.hpp"
 
 #include <cstddef>
 #include <string>
@@ -55,8 +56,7 @@ struct Guide {
 // Throws UsageError that names the first line that has no such form.
 Guide read_guide(std::string file, std::string_view text);
 
-bool has_guide(const Problem& problem);
-// Throws UsageError if it has none.
+// Throws UsageError if the problem has no interview.
 Guide guide_of(const Problem& problem);
 
 // For the build: are the texts short enough, the opinions fair, and do the commands and traces

@@ -1,6 +1,6 @@
 #include "common/study/interview/plan.hpp"
 
-#include "common/study/interview/course.hpp"
+#include "common/study/course.hpp"
 #include "common/study/interview/record.hpp"
 #include "common/study/quiz.hpp"
 #include "common/terminal/markdown_sections.hpp"

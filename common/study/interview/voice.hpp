@@ -2,7 +2,7 @@
 // command on one line.
 #pragma once
 
-#include "common/study/interview/rules.hpp"
+#include "common/study/interview_rules.hpp"
 #include "common/terminal/terminal.hpp"
 
 #include <cstddef>

@@ -84,26 +84,6 @@ TEST_CASE("first words: the name of a system runs its demo, and says which comma
   check_refused(run_dsys("read Consistent-Hashing"), "the nearest is `dsys hashring`");
 }
 
-TEST_CASE("first words: scripts/dsys builds the problem that they mean") {
-  const auto built_for = [](const std::string& words) {
-    return run_shell(
-               fmt::format(
-                   R"(root='{}'; set -euo pipefail; )"
-                   R"x(eval "$(sed -n '/^names()/,/^is_current/{{/^is_current/!p}}' "$root/scripts/dsys")"; )x"
-                   "asked_for {} | sort -u | xargs",
-                   source_folder, words))
-        .out;
-  };
-  CHECK(built_for("demo raft") == "raft\n");
-  CHECK(built_for("lb") == "loadbalancer\n");
-  CHECK(built_for("Kafka") == "queue\n");
-  CHECK(built_for("quiz 2pc") == "transactions\n");
-  CHECK(built_for("zklock queue") == "zklock\n");
-  CHECK(built_for("grpc svc") == "grpc service\n");
-  CHECK(built_for("list") == "\n");
-  CHECK(has(built_for("grade raft"), "cache cap"));
-}
-
 TEST_CASE("first words: the list names aliases and own verbs, a problem's help its own options") {
   std::string list = run_dsys("list").out;
   std::erase_if(list, [](char letter) { return letter == ' ' || letter == '\n'; });

@@ -1,6 +1,6 @@
 // The reference's solution beside the learner's own.
 #include "apps/dsys/problems.hpp"
-#include "common/starter_kits/source_functions.hpp"
+#include "common/starter_kits/solution_viewer/source_functions.hpp"
 #include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>

@@ -63,9 +63,7 @@ TEST_CASE("screen: every help fits 80 columns") {
   std::vector<std::string> helps{"--help",          "list --help",      "quiz --help",
                                  "progress --help", "doctor --help",    "help talks",
                                  "plan --help",     "interview --help", "read interview --help"};
-  if (extras().history != nullptr) {
-    helps.insert(helps.end(), {"history --help", "history check --help", "history sort --help"});
-  }
+  helps.insert(helps.end(), {"history --help", "history check --help", "history sort --help"});
   for (const cli::PlannedProblem& one : all_problems()) {
     if (one.problem == nullptr) continue;
     for (const char* words :

@@ -1,4 +1,4 @@
-#include "common/visualizer/node_states.hpp"
+#include "common/visualizer/play/node_states.hpp"
 
 #include "common/formats/statements.hpp"
 

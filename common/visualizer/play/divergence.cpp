@@ -1,4 +1,4 @@
-#include "common/visualizer/divergence.hpp"
+#include "common/visualizer/play/divergence.hpp"
 
 #include "common/formats/statements.hpp"
 

@@ -1,4 +1,4 @@
-#include "common/visualizer/play.hpp"
+#include "common/visualizer/play/play.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

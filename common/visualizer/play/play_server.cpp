@@ -1,4 +1,4 @@
-#include "common/visualizer/play_server.hpp"
+#include "common/visualizer/play/play_server.hpp"
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"

@@ -1,4 +1,4 @@
-#include "common/starter_kits/solution.hpp"
+#include "common/starter_kits/solution_viewer/solution.hpp"
 
 #include "common/core/embedded.hpp"
 #include "common/core/error.hpp"
@@ -9,7 +9,7 @@
 #include "common/starter_kits/handlers.hpp"
 #include "common/starter_kits/kit.hpp"
 #include "common/starter_kits/kit_writer.hpp"
-#include "common/starter_kits/source_functions.hpp"
+#include "common/starter_kits/solution_viewer/source_functions.hpp"
 #include "common/study/progress_tracking.hpp"
 #include "common/terminal/pager.hpp"
 #include "common/terminal/terminal.hpp"

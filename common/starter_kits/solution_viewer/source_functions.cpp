@@ -1,4 +1,4 @@
-#include "common/starter_kits/source_functions.hpp"
+#include "common/starter_kits/solution_viewer/source_functions.hpp"
 
 #include "common/core/text.hpp"
 

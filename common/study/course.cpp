@@ -1,6 +1,6 @@
-#include "common/study/interview/course.hpp"
+#include "common/study/course.hpp"
 
-#include "common/study/interview/rules.hpp"
+#include "common/study/interview_rules.hpp"
 
 #include <fmt/format.h>
 

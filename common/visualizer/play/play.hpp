@@ -1,8 +1,8 @@
 // The learner as the network: a game with its choices in sentences, and advice.
 #pragma once
 
+#include "common/visualizer/play/divergence.hpp"
 #include "common/visualizer/record_run.hpp"
-#include "common/visualizer/divergence.hpp"
 
 #include <cstddef>
 #include <optional>
