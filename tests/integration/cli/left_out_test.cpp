@@ -41,7 +41,7 @@ TEST_CASE("left out: scripts/dsys builds in advance what the program cannot ask 
     return run_shell(
                fmt::format(R"(root='{}'; . "$root/scripts/lib/build_tree.sh"; )"
                            R"x(eval "$(sed -n '/^asked_for()/,/^}}/p' "$root/scripts/dsys")"; )x"
-                           "asked_for {} | sort -u | xargs",
+                           "asked_for {} | xargs -n 1 | sort -u | xargs",
                            source_folder, words))
         .out;
   };
