@@ -28,7 +28,7 @@ dsys_library(classroom SOURCES grading/classroom/*.cpp USES grading)
 dsys_library(engines USES narration net)
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
-dsys_embed(page_files dsys::page ${here}/visualizer *.html *.css *.js)
+dsys_embed(page_files dsys::visualizer ${here}/visualizer *.html *.css *.js)
 dsys_embed(interview_files dsys::interview ${here}/study/interview order.md)
 # A folder with a node.template is a language.
 file(GLOB kit_folders RELATIVE ${here} CONFIGURE_DEPENDS starter_kits/*/node.template)

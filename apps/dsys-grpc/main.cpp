@@ -48,7 +48,7 @@ void run(std::vector<std::string_view> words) {
   for (std::size_t i = 0; i < words.size(); i += 2) {
     read_option(words[i], i + 1 < words.size() ? words[i + 1] : "", plan);
   }
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   json ? print_document(plan, terminal) : tell_story(plan, terminal);
   terminal.finish();
 }

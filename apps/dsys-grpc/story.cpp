@@ -12,7 +12,7 @@
 namespace dsys::rpc {
 namespace {
 
-using screen::Style;
+using terminal::Style;
 
 struct Act {
   std::string_view name;
@@ -30,7 +30,7 @@ std::vector<Act> acts_of(const Plan& plain) {
           {"keeps-failing", "With a key, at a server that keeps failing", hopeless}};
 }
 
-void print_head(const Plan& plan, screen::Terminal& terminal) {
+void print_head(const Plan& plan, terminal::Terminal& terminal) {
   terminal.paragraph(
       terminal.styled(Style::strong, "gRPC retries for you, and only a key makes that safe"));
   const std::string policy =
@@ -43,7 +43,7 @@ void print_head(const Plan& plan, screen::Terminal& terminal) {
                   library_version(), to_string(plan.deadline), policy, to_string(plan.work)));
 }
 
-void print_outcome(const Outcome& outcome, screen::Terminal& terminal) {
+void print_outcome(const Outcome& outcome, terminal::Terminal& terminal) {
   for (const Attempt& one : outcome.attempts) {
     terminal.labelled(
         fmt::format("{:>6}ms  server  ", one.at / 1ms),
@@ -91,7 +91,7 @@ Json json_of(const Act& act, const Outcome& outcome) {
 
 }  // namespace
 
-void tell_story(const Plan& plan, screen::Terminal& terminal) {
+void tell_story(const Plan& plan, terminal::Terminal& terminal) {
   print_head(plan, terminal);
   for (const Act& act : acts_of(plan)) {
     terminal.line();
@@ -105,7 +105,7 @@ void tell_story(const Plan& plan, screen::Terminal& terminal) {
   terminal.line("The same mistake in a caller: dsys service break retry-nonidempotent");
 }
 
-void print_document(const Plan& plan, screen::Terminal& terminal) {
+void print_document(const Plan& plan, terminal::Terminal& terminal) {
   Json calls = Json::array();
   for (const Act& act : acts_of(plan)) calls.push_back(json_of(act, charge(act.plan)));
   const Json document = {{"grpc", library_version()},

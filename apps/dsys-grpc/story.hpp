@@ -7,7 +7,7 @@
 
 namespace dsys::rpc {
 
-void tell_story(const Plan& plan, screen::Terminal& terminal);
-void print_document(const Plan& plan, screen::Terminal& terminal);
+void tell_story(const Plan& plan, terminal::Terminal& terminal);
+void print_document(const Plan& plan, terminal::Terminal& terminal);
 
 }  // namespace dsys::rpc

@@ -81,7 +81,7 @@ int command_of_problem(std::span<const PlannedProblem> problems, Words words) {
   if (!meant) return status;
   // At the end, where a pager does not push it off the screen.
   for (std::string& word : words) word = shell_quote(word);
-  screen::complain(fmt::format("that was `dsys {}`", fmt::join(words, " ")));
+  terminal::complain(fmt::format("that was `dsys {}`", fmt::join(words, " ")));
   return status;
 }
 
@@ -131,10 +131,10 @@ int answer(std::span<const PlannedProblem> problems, Words words) {
   try {
     return dispatch(problems, std::move(words));
   } catch (const Answered& answered) {
-    screen::Terminal terminal;
-    const screen::Paging paging(terminal);
-    terminal.line(screen::fitted(answered.text.substr(0, answered.text.find_last_not_of('\n') + 1),
-                                 terminal.width()));
+    terminal::Terminal terminal;
+    const terminal::Paging paging(terminal);
+    terminal.line(terminal::fitted(
+        answered.text.substr(0, answered.text.find_last_not_of('\n') + 1), terminal.width()));
     return finished(terminal, exit_fine);
   }
 }
@@ -145,14 +145,14 @@ int run_command_line(std::span<const PlannedProblem> problems, Words words) {
   try {
     return answer(problems, std::move(words));
   } catch (const UsageError& error) {
-    screen::complain(error.what());
+    terminal::complain(error.what());
     return exit_usage;
   } catch (const NotJudged& error) {
-    screen::complain(
+    terminal::complain(
         fmt::format("not judged: {}; try again when the machine is less busy", error.what()));
     return exit_not_judged;
   } catch (const std::bad_alloc&) {
-    screen::complain("too little memory for this command; give it more, or ask for less");
+    terminal::complain("too little memory for this command; give it more, or ask for less");
     return exit_not_judged;
   }
 }

@@ -97,7 +97,7 @@ struct Attempt {
 Attempt attempt_grade(const std::string& directory, const WatchedGrade& grade, Sources& sources) {
   Attempt attempt{.built = changes_in(directory)};
   (void)sources.saved_in(attempt.built);
-  WorkerProcess child(screen::complain,
+  WorkerProcess child(terminal::complain,
                       [&](const WorkerProcess::Send& send) { grade([&] { send("built"); }); });
   while (!child.has_ended() && !attempt.saved) {
     const bool was_built = !child.output().empty();
@@ -112,7 +112,7 @@ Attempt attempt_grade(const std::string& directory, const WatchedGrade& grade, S
 }  // namespace
 
 void grade_on_change(const std::string& directory, const WatchedGrade& grade) {
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   Sources sources;
   std::set<std::string> written;  // during the last grade
   while (true) {

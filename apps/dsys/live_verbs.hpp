@@ -19,11 +19,12 @@ class LiveVerbs {
   virtual ~LiveVerbs() = default;
 
   virtual bool has_scenario(std::string_view word) const = 0;  // also one that needs the system
-  virtual int demo(const live::EngineOptions& on, DemoOptions options,
-                   screen::Terminal& terminal) const = 0;
-  virtual int break_flaw(const live::EngineOptions& on, const BreakOptions& options,
-                         screen::Terminal& terminal) const = 0;
-  virtual int list(const live::EngineOptions& on, bool json, screen::Terminal& terminal) const = 0;
+  virtual int demo(const engines::EngineOptions& on, DemoOptions options,
+                   terminal::Terminal& terminal) const = 0;
+  virtual int break_flaw(const engines::EngineOptions& on, const BreakOptions& options,
+                         terminal::Terminal& terminal) const = 0;
+  virtual int list(const engines::EngineOptions& on, bool json,
+                   terminal::Terminal& terminal) const = 0;
 };
 
 }  // namespace dsys::cli

@@ -31,7 +31,7 @@ unsigned cores() {
 
 unsigned jobs_of(const std::string& word) {
   const auto jobs = static_cast<unsigned>(parse_whole("--jobs", word, 1, 256));
-  return std::min(jobs, bridge::runs_at_once_max());
+  return std::min(jobs, node_protocol::runs_at_once_max());
 }
 
 void RunWords::add_to(OptionParser& parser, bool with_seed) {
@@ -49,8 +49,8 @@ void RunWords::add_to(OptionParser& parser, bool with_seed) {
       "who takes no part: a client such as c1, or a given part such as s1 (repeatable)");
 }
 
-check::RunOptions RunWords::options() const {
-  check::RunOptions run;
+properties::RunOptions RunWords::options() const {
+  properties::RunOptions run;
   run.seed = parse_whole("--seed", seed, 0, seed_max);
   if (!nodes.empty()) {
     run.nodes = static_cast<unsigned>(parse_whole("--nodes", nodes, 1, 1000));
@@ -67,7 +67,8 @@ check::RunOptions RunWords::options() const {
 }
 
 std::vector<std::string> RunWords::script_steps() const {
-  const bool has_none = std::find(script.begin(), script.end(), story::no_script) != script.end();
+  const bool has_none =
+      std::find(script.begin(), script.end(), narration::no_script) != script.end();
   std::error_code ignored;
   if (std::filesystem::is_regular_file(script.front(), ignored) && !has_none) {
     throw UsageError(fmt::format(
@@ -140,7 +141,7 @@ void EngineWords::refuse(const problem::Problem& problem, const Words& words) {
   }
 }
 
-void add_diagram_options(OptionParser& parser, page::Pictures& pictures) {
+void add_diagram_options(OptionParser& parser, visualizer::Pictures& pictures) {
   constexpr std::string_view group = "To look at";
   parser.add_option("--html", "FILE", pictures.html, "write a page that steps through the run")
       .in_group(group);
@@ -178,7 +179,7 @@ void PlayerWords::yield_scenario_file(std::string& scenario) {
 
 std::optional<std::string> PlayerWords::named(const problem::Problem& problem,
                                               const OptionParser& parser, std::string& scenario,
-                                              screen::Terminal& terminal) const {
+                                              terminal::Terminal& terminal) const {
   const bool names_scenario = !place.empty() && find_scenario(problem, place) != nullptr;
   if (names_scenario && !scenario.empty()) {
     throw UsageError(
@@ -218,7 +219,7 @@ void PlayerWords::check_place(const problem::Problem& problem) const {
   }
   throw UsageError(fmt::format(
       "{}: is neither a scenario of {} nor a folder; {}", in_quotes(place), problem.name,
-      right_name(place, names_of(problem.scenarios, &sim::Scenario::name))));
+      right_name(place, names_of(problem.scenarios, &simulator::Scenario::name))));
 }
 
 void LaneFlags::add_to(OptionParser& parser) {
@@ -227,18 +228,18 @@ void LaneFlags::add_to(OptionParser& parser) {
   parser.add_flag("--no-lanes", never, "none, however wide the screen is").excludes("--lanes");
 }
 
-story::LaneChoice LaneFlags::choice() const {
-  if (always) return story::LaneChoice::always;
-  return never ? story::LaneChoice::never : story::LaneChoice::by_screen;
+narration::LaneChoice LaneFlags::choice() const {
+  if (always) return narration::LaneChoice::always;
+  return never ? narration::LaneChoice::never : narration::LaneChoice::by_screen;
 }
 
-story::TraceForm trace_form(const std::string& word) {
-  constexpr std::array<std::pair<std::string_view, story::TraceForm>, 5> forms{
-      {{"story", story::TraceForm::story},
-       {"messages", story::TraceForm::messages},
-       {"all", story::TraceForm::all},
-       {"json", story::TraceForm::json},
-       {"none", story::TraceForm::none}}};
+narration::TraceForm trace_form(const std::string& word) {
+  constexpr std::array<std::pair<std::string_view, narration::TraceForm>, 5> forms{
+      {{"story", narration::TraceForm::story},
+       {"messages", narration::TraceForm::messages},
+       {"all", narration::TraceForm::all},
+       {"json", narration::TraceForm::json},
+       {"none", narration::TraceForm::none}}};
   for (const auto& [name, form] : forms) {
     if (name == word) return form;
   }
@@ -246,8 +247,8 @@ story::TraceForm trace_form(const std::string& word) {
       fmt::format("--trace {}: must be story, messages, all, json or none", in_quotes(word)));
 }
 
-bool is_for_pager(story::TraceForm form, bool json) {
-  return !json && form != story::TraceForm::all && form != story::TraceForm::json;
+bool is_for_pager(narration::TraceForm form, bool json) {
+  return !json && form != narration::TraceForm::all && form != narration::TraceForm::json;
 }
 
 void refuse_on_engine(std::string_view option) {

@@ -34,7 +34,7 @@ struct RunWords {
   void add_to(OptionParser& parser, bool with_seed);
 
   // Throws UsageError for what is out of bounds.
-  check::RunOptions options() const;
+  properties::RunOptions options() const;
 
  private:
   std::vector<std::string> script_steps() const;
@@ -43,7 +43,7 @@ struct RunWords {
 
 // On which real system: --engine, --endpoints, and --metrics with a port.
 struct EngineWords {
-  live::EngineOptions options;
+  engines::EngineOptions options;
 
   // Throws UsageError if the words name an engine, and the problem has none.
   void add_to(OptionParser& parser, const problem::Problem& problem, const Words& words);
@@ -75,14 +75,14 @@ struct PlayerWords {
   // Sorts out which of them was given. Gives --impl's word for it; nothing if a folder does not
   // build, which the terminal is told.
   std::optional<std::string> named(const problem::Problem& problem, const OptionParser& parser,
-                                   std::string& scenario, screen::Terminal& terminal) const;
+                                   std::string& scenario, terminal::Terminal& terminal) const;
 
  private:
   void check_place(const problem::Problem& problem) const;
 };
 
 // --html, --svg, --mermaid, --shiviz, --from, and --to.
-void add_diagram_options(OptionParser& parser, page::Pictures& pictures);
+void add_diagram_options(OptionParser& parser, visualizer::Pictures& pictures);
 
 // --lanes and --no-lanes.
 struct LaneFlags {
@@ -90,14 +90,14 @@ struct LaneFlags {
   bool never = false;
 
   void add_to(OptionParser& parser);
-  story::LaneChoice choice() const;
+  narration::LaneChoice choice() const;
 };
 
 // Parses the value of --trace.
-story::TraceForm trace_form(const std::string& word);
+narration::TraceForm trace_form(const std::string& word);
 
 // Output for programs and full traces bypass the pager.
-bool is_for_pager(story::TraceForm form, bool json);
+bool is_for_pager(narration::TraceForm form, bool json);
 
 // Throws UsageError for an option, named without dashes, that works only in the simulator.
 [[noreturn]] void refuse_on_engine(std::string_view option);

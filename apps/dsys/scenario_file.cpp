@@ -74,13 +74,13 @@ void add_witnesses(const problem::Problem& problem, std::vector<std::string_view
     return checks_that_ask_for(id, problem.rubric) > 0;
   };
   if (std::any_of(judged.begin(), judged.end(), is_asked_for)) return;
-  for (const check::Property& one : problem.properties) {
+  for (const properties::Property& one : problem.properties) {
     if (is_asked_for(one.text.id)) judged.push_back(one.text.id);
   }
 }
 
-std::vector<sim::Scenario> scenarios_in_file(const problem::Problem& problem,
-                                             const std::string& path) {
+std::vector<simulator::Scenario> scenarios_in_file(const problem::Problem& problem,
+                                                   const std::string& path) {
   constexpr std::size_t size_max = 1'000'000;
   const auto text = read_text_file(path, size_max);
   if (!text || text->size() > size_max) {
@@ -94,9 +94,9 @@ std::vector<sim::Scenario> scenarios_in_file(const problem::Problem& problem,
     throw UsageError(fmt::format(
         "{}: has no line `scenario NAME: what happens`; see `dsys help scenarios`", file));
   }
-  for (sim::Scenario& one : all) {
+  for (simulator::Scenario& one : all) {
     check_written(problem, one);
-    (void)story::Watch(problem, one);
+    (void)narration::Watch(problem, one);
     add_witnesses(problem, one.properties);
     one.file = file;
     one.id = one.name;
@@ -107,8 +107,9 @@ std::vector<sim::Scenario> scenarios_in_file(const problem::Problem& problem,
 
 // --- In a grade ---
 
-[[noreturn]] void refuse_to_grade(const problem::Problem& problem, const sim::Scenario& scenario,
-                                  std::uint64_t seed, std::string_view why) {
+[[noreturn]] void refuse_to_grade(const problem::Problem& problem,
+                                  const simulator::Scenario& scenario, std::uint64_t seed,
+                                  std::string_view why) {
   scenario.source->front().refuse(
       fmt::format("cannot be graded, as {}: dsys {} demo --scenario {} --seed {}", why,
                   problem.name, shell_quote(std::string(scenario.name)), seed));
@@ -116,19 +117,19 @@ std::vector<sim::Scenario> scenarios_in_file(const problem::Problem& problem,
 
 // Its witnesses that the reference shows with every seed of a grade.
 std::vector<std::string_view> shown_by_reference(const problem::Problem& problem,
-                                                 const sim::Scenario& scenario) {
+                                                 const simulator::Scenario& scenario) {
   problem::RunRequest request{.scenario = std::string(scenario.name),
                               .properties = judged_in(problem, scenario)};
   std::vector<std::string_view> witnesses = request.properties;
   for (std::uint64_t& seed = request.options.seed; seed <= problem::seeds_of_grading; ++seed) {
-    const check::RunResult result = problem.run(request).result;
+    const properties::RunResult result = problem.run(request).result;
     const auto refuse = [&](std::string_view why) {
       refuse_to_grade(problem, scenario, seed, why);
     };
     if (!result.has_nodes_under_test) refuse("no node of it is a learner's");
-    for (const check::Verdict& one : result.verdicts) {
+    for (const properties::Verdict& one : result.verdicts) {
       if (one.is_broken()) refuse(fmt::format("the reference itself breaks {}", one.text.id));
-      if (one.outcome != check::Verdict::Outcome::seen) std::erase(witnesses, one.text.id);
+      if (one.outcome != properties::Verdict::Outcome::seen) std::erase(witnesses, one.text.id);
     }
     if (result.steps_taken < result.script.size()) {
       refuse(fmt::format("the run ends before the step {}",
@@ -139,8 +140,8 @@ std::vector<std::string_view> shown_by_reference(const problem::Problem& problem
   return witnesses;
 }
 
-check::RunResult idle_run(const problem::Problem& problem, const sim::Scenario& scenario,
-                          const std::vector<std::string_view>& ids) {
+properties::RunResult idle_run(const problem::Problem& problem, const simulator::Scenario& scenario,
+                               const std::vector<std::string_view>& ids) {
   const Implementation idle([](NodeId /*self*/, const Value& /*config*/) -> NodeFactory {
     return [] { return std::make_unique<IdleNode>(); };
   });
@@ -151,18 +152,18 @@ check::RunResult idle_run(const problem::Problem& problem, const sim::Scenario& 
 // Whoever does nothing earns nothing. So one witness must be seen: of those that tell the reference
 // from idle nodes, the one that the problem's own grade asks for most, as any right program shows
 // it.
-problem::Check own_check(const problem::Problem& problem, const sim::Scenario& scenario) {
+problem::Check own_check(const problem::Problem& problem, const simulator::Scenario& scenario) {
   problem::Check made{.points = scenario.points,
                       .properties = judged_in(problem, scenario),
                       .scenarios = {scenario.name}};
   std::erase_if(made.properties, [&](std::string_view id) {
-    return property_named(problem, id).kind == check::PropertyKind::sometimes;
+    return property_named(problem, id).kind == properties::PropertyKind::sometimes;
   });
   const auto shown = shown_by_reference(problem, scenario);
   std::size_t most = 0;
-  for (const check::Verdict& one : idle_run(problem, scenario, shown).verdicts) {
+  for (const properties::Verdict& one : idle_run(problem, scenario, shown).verdicts) {
     const std::size_t checks = checks_that_ask_for(one.text.id, problem.rubric);
-    if (one.outcome == check::Verdict::Outcome::seen || checks <= most) continue;
+    if (one.outcome == properties::Verdict::Outcome::seen || checks <= most) continue;
     most = checks;
     made.witnesses = {one.text.id};
   }
@@ -187,19 +188,19 @@ bool names_scenario_file(const problem::Problem& problem, const std::string& wor
 problem::Problem with_scenario_file(problem::Problem problem, const std::string& word) {
   if (!names_scenario_file(problem, word)) return problem;
   const std::string path = file_named_by(word);
-  const auto is_of_it = [&](const sim::Scenario& one) { return one.file == path; };
+  const auto is_of_it = [&](const simulator::Scenario& one) { return one.file == path; };
   if (std::any_of(problem.scenarios.begin(), problem.scenarios.end(), is_of_it)) return problem;
-  for (sim::Scenario& one : scenarios_in_file(problem, path))
+  for (simulator::Scenario& one : scenarios_in_file(problem, path))
     problem.scenarios.push_back(std::move(one));
   return problem;
 }
 
-std::vector<const sim::Scenario*> scenarios_named(const problem::Problem& problem,
-                                                  const std::string& word) {
+std::vector<const simulator::Scenario*> scenarios_named(const problem::Problem& problem,
+                                                        const std::string& word) {
   const std::string path = file_named_by(word);
-  std::vector<const sim::Scenario*> named;
+  std::vector<const simulator::Scenario*> named;
   std::vector<std::string_view> in_file;
-  for (const sim::Scenario& one : problem.scenarios) {
+  for (const simulator::Scenario& one : problem.scenarios) {
     if (one.file.empty() || one.file != path) continue;
     in_file.push_back(one.id);
     if (word == path || word.substr(path.size() + 1) == one.id) named.push_back(&one);
@@ -210,18 +211,19 @@ std::vector<const sim::Scenario*> scenarios_named(const problem::Problem& proble
       fmt::format("--scenario {}: the file has {}", in_quotes(word), fmt::join(in_file, ", ")));
 }
 
-const sim::Scenario& one_scenario_named(const problem::Problem& problem, const std::string& word) {
-  const std::vector<const sim::Scenario*> named = scenarios_named(problem, word);
+const simulator::Scenario& one_scenario_named(const problem::Problem& problem,
+                                              const std::string& word) {
+  const std::vector<const simulator::Scenario*> named = scenarios_named(problem, word);
   if (named.size() == 1) return *named[0];
   throw UsageError(fmt::format("--scenario {}: has {} scenarios; name one, such as --scenario {}",
                                in_quotes(word), named.size(),
                                shell_quote(std::string(named[0]->name))));
 }
 
-void print_remarks(const problem::Problem& problem, const sim::Scenario& scenario,
-                   const check::RunOptions& options, screen::Terminal& terminal) {
+void print_remarks(const problem::Problem& problem, const simulator::Scenario& scenario,
+                   const properties::RunOptions& options, terminal::Terminal& terminal) {
   if (scenario.file.empty() || options.script) return;
-  const check::RunResult result =
+  const properties::RunResult result =
       problem.run({.scenario = std::string(scenario.name), .options = options}).result;
   if (result.steps_taken < result.script.size()) {
     terminal.paragraph("With the reference the run ends while its script waits at: " +
@@ -234,7 +236,7 @@ void print_remarks(const problem::Problem& problem, const sim::Scenario& scenari
         "and some problems count on messages that arrive, and in order.");
   }
   std::vector<std::string_view> others =
-      check::ids_of(problem.properties, check::PropertyKind::eventually);
+      properties::ids_of(problem.properties, properties::PropertyKind::eventually);
   for (const std::string_view id : scenario.properties) std::erase(others, id);
   if (others.empty()) return;
   terminal.paragraph(
@@ -244,9 +246,9 @@ void print_remarks(const problem::Problem& problem, const sim::Scenario& scenari
 problem::Problem with_own_stage(problem::Problem problem, const std::vector<std::string>& words) {
   for (const std::string& word : words) problem = with_scenario_file(std::move(problem), word);
   problem::Stage stage{.title = "runs that were added to the grade"};
-  std::set<const sim::Scenario*> taken;
+  std::set<const simulator::Scenario*> taken;
   for (const std::string& word : words) {
-    for (const sim::Scenario* const one : scenarios_named(problem, word)) {
+    for (const simulator::Scenario* const one : scenarios_named(problem, word)) {
       if (one->file.empty()) {
         throw UsageError(
             fmt::format("--scenario {0}: must be a file, whose runs are added; only this "

@@ -17,13 +17,14 @@ bool names_scenario_file(const problem::Problem& problem, const std::string& wor
 problem::Problem with_scenario_file(problem::Problem problem, const std::string& word);
 
 // What the word names in such a problem: all of a file, or one.
-std::vector<const sim::Scenario*> scenarios_named(const problem::Problem& problem,
-                                                  const std::string& word);
-const sim::Scenario& one_scenario_named(const problem::Problem& problem, const std::string& word);
+std::vector<const simulator::Scenario*> scenarios_named(const problem::Problem& problem,
+                                                        const std::string& word);
+const simulator::Scenario& one_scenario_named(const problem::Problem& problem,
+                                              const std::string& word);
 
 // What its author should know of a run, by the reference's; nothing if it is built in.
-void print_remarks(const problem::Problem& problem, const sim::Scenario& scenario,
-                   const check::RunOptions& options, screen::Terminal& terminal);
+void print_remarks(const problem::Problem& problem, const simulator::Scenario& scenario,
+                   const properties::RunOptions& options, terminal::Terminal& terminal);
 
 // The problem with a last stage that has a group for each scenario of these files. The reference
 // must earn its points: else it would accuse right programs.

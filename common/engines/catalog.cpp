@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace dsys::live {
+namespace dsys::engines {
 namespace {
 
 std::string_view reason_in(const std::vector<SetAside>& rows, std::string_view name) {
@@ -82,7 +82,7 @@ Offer::Offer(const Engine& offered, const EngineOptions& options, std::string_vi
     problem.default_scenario = engine.scraped_scenario;
   }
   for (const RealScenario& one : engine.scenarios) problem.scenarios.push_back(one.scenario);
-  for (sim::Scenario& one : problem.scenarios) {
+  for (simulator::Scenario& one : problem.scenarios) {
     if (setting.members > 1) one.roles.emplace_back("leader");
     if (engine.fit != nullptr) engine.fit(one, setting);
   }
@@ -101,7 +101,7 @@ std::string Offer::why_not_played(std::string_view scenario_or_variant) const {
 }
 
 std::string_view Offer::why_not_judged(std::string_view property) const {
-  if (find_property(problem, property)->kind != check::PropertyKind::eventually) {
+  if (find_property(problem, property)->kind != properties::PropertyKind::eventually) {
     return reason_in(engine.not_judged, property);
   }
   return "progress and fairness are judged by the simulator's times and order";
@@ -126,4 +126,4 @@ std::string Offer::text() const {
   return fmt::format("a real {} of {} members", system.title, setting.members);
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 class Offer {
  public:
@@ -37,4 +37,4 @@ class Offer {
   problem::Problem problem;  // with all scenarios, as they are here
 };
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

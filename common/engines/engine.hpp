@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 // A node to which something may come from outside at any time.
 class LiveNode : public Node {
@@ -81,12 +81,12 @@ struct SetAside {
 // A flaw that breaks for real.
 struct RealFlaw {
   std::string_view id;
-  check::Exposure exposure;
+  properties::Exposure exposure;
 };
 
 // A scenario that needs the real system.
 struct RealScenario {
-  sim::Scenario scenario;
+  simulator::Scenario scenario;
   unsigned members_min = 1;  // more than one: it does something to them, so they are our own
 };
 
@@ -108,10 +108,10 @@ struct Engine {
   std::vector<RealFlaw> flaws{};
 
   // Changes a scenario to suit the system, such as its length; may be null.
-  void (*fit)(sim::Scenario& scenario, const Setting& setting) = nullptr;
+  void (*fit)(simulator::Scenario& scenario, const Setting& setting) = nullptr;
   // All three outlive the venue.
   std::unique_ptr<Venue> (*make_venue)(net::Site& site, const Setting& setting,
-                                       const sim::Scenario& scenario) = nullptr;
+                                       const simulator::Scenario& scenario) = nullptr;
 
   // After a stall of the machine the world catches up, and no timer is late on its clock. For nodes
   // that are judged to the millisecond; not for those that must reckon with the system's clock.
@@ -120,8 +120,8 @@ struct Engine {
 
 template <typename Kind>
 std::unique_ptr<Venue> venue_of(net::Site& site, const Setting& setting,
-                                const sim::Scenario& scenario) {
+                                const simulator::Scenario& scenario) {
   return std::make_unique<Kind>(site, setting, scenario);
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -1,7 +1,7 @@
 // The command-line options that select a real system to run on.
 #pragma once
 
-namespace dsys::live {
+namespace dsys::engines {
 
 struct EngineOptions {
   std::string engine;        // etcd, etcd:3
@@ -11,4 +11,4 @@ struct EngineOptions {
   bool are_given() const { return !engine.empty() || !endpoints.empty() || !metrics_port.empty(); }
 };
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -11,7 +11,7 @@
 #include <random>
 #include <utility>
 
-namespace dsys::live {
+namespace dsys::engines {
 namespace {
 
 constexpr std::string_view base64_digits =
@@ -293,4 +293,4 @@ void Etcd::take_status(Member& member, const Datum& status) {
   term_ = number_in(status, "raftTerm");
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 // --- The gateway's JSON: bytes are in base64, numbers in quotes, and what is 0 is left out ---
 
@@ -113,4 +113,4 @@ class Etcd {
   Time heard_at_{};
 };
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

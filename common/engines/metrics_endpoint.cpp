@@ -10,7 +10,7 @@
 #include <optional>
 #include <utility>
 
-namespace dsys::live {
+namespace dsys::engines {
 namespace {
 
 net::HttpServer listen_for_scrapes(std::uint16_t port) {
@@ -36,4 +36,4 @@ void MetricsEndpoint::serve(const std::function<std::string()>& metrics) {
   (void)server_.serve(route, Duration{});
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

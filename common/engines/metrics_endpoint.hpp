@@ -8,7 +8,7 @@
 #include <functional>
 #include <string>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 class MetricsEndpoint {
  public:
@@ -24,4 +24,4 @@ class MetricsEndpoint {
   net::HttpServer server_;
 };
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

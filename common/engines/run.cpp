@@ -15,7 +15,7 @@
 #include <string_view>
 #include <utility>
 
-namespace dsys::live {
+namespace dsys::engines {
 namespace {
 
 constexpr Duration look_interval = 20ms;
@@ -29,7 +29,7 @@ Setting setting_of(const Offer& offer) {
   return setting;
 }
 
-class LiveRun final : public check::Stage, public Observer {
+class LiveRun final : public properties::Stage, public Observer {
  public:
   LiveRun(const Offer& offer, problem::RunRequest request, const Audience& audience)
       : offer_(offer),
@@ -55,7 +55,9 @@ class LiveRun final : public check::Stage, public Observer {
       opening_.metrics_url = fmt::format("http://{}/metrics", address.text);
     }
     request_.options.stage = this;
-    request_.options.on_outset = [this](const check::Outset& outset) { opening_.outset = outset; };
+    request_.options.on_outset = [this](const properties::Outset& outset) {
+      opening_.outset = outset;
+    };
     const Implementation given = implementation_of(offer_.problem, request_);
     const Implementation nodes(
         [&](NodeId self, const Value& config) { return venue_->configure(self, config, given); });
@@ -66,11 +68,11 @@ class LiveRun final : public check::Stage, public Observer {
             .entries = recorder.take()};
   }
 
-  void recast(std::vector<sim::Participant>& cast) override {
+  void recast(std::vector<simulator::Participant>& cast) override {
     Reach reach{offer_.system.title};
     if (setting_.members > 1) reach.members.emplace_back("leader");
     bool has_players = false;
-    for (sim::Participant& one : cast) {
+    for (simulator::Participant& one : cast) {
       if (NodeFactory taken = venue_->take(one.id)) {
         one.factory = std::move(taken);
         taken_.push_back(one.id);
@@ -94,7 +96,7 @@ class LiveRun final : public check::Stage, public Observer {
     reach.fit(request_.options, scenario_);
   }
 
-  void play(sim::World& world, Duration length) override {
+  void play(simulator::World& world, Duration length) override {
     venue_->open();
     try {
       opening_.who = venue_->who();
@@ -127,7 +129,7 @@ class LiveRun final : public check::Stage, public Observer {
     }
   }
 
-  void play_in_real_time(sim::World& world, Duration length) {
+  void play_in_real_time(simulator::World& world, Duration length) {
     name_leader(world);
     world.start();  // programs may take seconds to start, which are not the run's
     const Time begin = net::real_now();
@@ -143,13 +145,15 @@ class LiveRun final : public check::Stage, public Observer {
     }
   }
 
-  static bool goes_on(const sim::World& world) { return !world.is_stopped() && !world.exhausted(); }
-  static bool has_due(const sim::World& world, Time time) {
+  static bool goes_on(const simulator::World& world) {
+    return !world.is_stopped() && !world.exhausted();
+  }
+  static bool has_due(const simulator::World& world, Time time) {
     return goes_on(world) && world.next().value_or(Time::max()) <= time;
   }
 
   // What comes late is late for the nodes, too.
-  void go_on_late(sim::World& world, const auto& now) {
+  void go_on_late(simulator::World& world, const auto& now) {
     world.pass_to(now());
     look_outside(world);
     for (const Time due = now(); has_due(world, due);) {
@@ -159,14 +163,14 @@ class LiveRun final : public check::Stage, public Observer {
   }
 
   // Each thing happens at its own time. A world that is far behind looks outside on its way.
-  void catch_up(sim::World& world, const auto& now) {
+  void catch_up(simulator::World& world, const auto& now) {
     const Time due = now();
     while (has_due(world, due) && now() < due + look_interval) world.step();
     world.pass_to(std::min(due, world.next().value_or(due)));
     look_outside(world);
   }
 
-  void look_outside(sim::World& world) {
+  void look_outside(simulator::World& world) {
     for (const NodeId seat : taken_) {
       world.happen_to(seat, [](Node& node, AnyContext& context) {
         dynamic_cast<LiveNode&>(node).look(context);
@@ -176,19 +180,19 @@ class LiveRun final : public check::Stage, public Observer {
     if (scraped_) scraped_->serve([this] { return metrics_->text(); });
   }
 
-  void name_leader(sim::World& world) const {
+  void name_leader(simulator::World& world) const {
     if (const std::optional<NodeId> leader = venue_->leader()) world.roles()["leader"] = *leader;
   }
 
   const Offer& offer_;
   problem::RunRequest request_;
   const Audience& audience_;
-  const sim::Scenario& scenario_;
+  const simulator::Scenario& scenario_;
   Setting setting_;
   net::Site site_;
   std::unique_ptr<Venue> venue_;
   std::vector<NodeId> taken_;  // by live nodes
-  std::unique_ptr<check::Summary> metrics_;
+  std::unique_ptr<properties::Summary> metrics_;
   std::optional<MetricsEndpoint> scraped_;
   Opening opening_;
 };
@@ -201,4 +205,4 @@ problem::Recording run(const Offer& offer, problem::RunRequest request, const Au
   return LiveRun(offer, std::move(request), audience).record();
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

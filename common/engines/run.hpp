@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 // What is known of a run when its system serves, before its first event.
 struct Opening {
-  check::Outset outset;
+  properties::Outset outset;
   std::string who;
   std::vector<NodeId> servers;  // the seats that are processes
   std::string metrics_url;      // empty: none are served
@@ -29,4 +29,4 @@ struct Audience {
 problem::Recording run(const Offer& offer, problem::RunRequest request,
                        const Audience& audience = {});
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -6,11 +6,11 @@
 
 #include <algorithm>
 
-namespace dsys::live {
+namespace dsys::engines {
 
-using sim::FaultKind;
+using simulator::FaultKind;
 
-void Reach::fit(check::RunOptions& options, const sim::Scenario& scenario) const {
+void Reach::fit(properties::RunOptions& options, const simulator::Scenario& scenario) const {
   for (const std::string& name : options.absent) {
     if (!is_real(name)) continue;
     throw UsageError(
@@ -22,7 +22,7 @@ void Reach::fit(check::RunOptions& options, const sim::Scenario& scenario) const
   } else {
     options.script.emplace();
     for (const std::string_view step : scenario.script) {
-      const sim::Fault fault = sim::parse_step(step).fault;
+      const simulator::Fault fault = simulator::parse_step(step).fault;
       if (has(fault)) {
         options.script->emplace_back(step);
       } else if (fault.kind == FaultKind::power_loss) {
@@ -37,7 +37,7 @@ void Reach::fit(check::RunOptions& options, const sim::Scenario& scenario) const
 
 void Reach::check_steps(const std::vector<std::string>& steps) const {
   for (const std::string& step : steps) {
-    const sim::Fault fault = sim::parse_step(step).fault;
+    const simulator::Fault fault = simulator::parse_step(step).fault;
     if (has(fault) && !parts_peers(fault)) continue;
     throw UsageError(
         fmt::format("{}: cannot be done to a real {}; crash, restart, pause and resume can",
@@ -46,13 +46,13 @@ void Reach::check_steps(const std::vector<std::string>& steps) const {
 }
 
 void Reach::fit_random(std::string& step) const {
-  const sim::Fault fault = sim::parse_step(step).fault;
+  const simulator::Fault fault = simulator::parse_step(step).fault;
   if (fault.kind == FaultKind::random && fault.types.empty() && may_be_drawn()) {
     step.insert(std::min(step.rfind(" until"), step.size()), " crash,pause,split,drop,slow");
   }
 }
 
-bool Reach::has(const sim::Fault& fault) const {
+bool Reach::has(const simulator::Fault& fault) const {
   if (fault.kind == FaultKind::clock_rate || fault.kind == FaultKind::clock_jump ||
       fault.kind == FaultKind::power_loss) {
     return !is_real(fault.node);
@@ -69,7 +69,7 @@ bool Reach::has(const sim::Fault& fault) const {
   return std::none_of(ends.begin(), ends.end(), [&](const auto& one) { return is_member(one); });
 }
 
-bool Reach::parts_peers(const sim::Fault& fault) const {
+bool Reach::parts_peers(const simulator::Fault& fault) const {
   const auto is_peer = [&](const std::string& name) {
     return std::count(peers.begin(), peers.end(), name) > 0;
   };
@@ -94,4 +94,4 @@ bool Reach::may_be_drawn() const {
                      [](const std::string& name) { return is_under_test(*parse_node_id(name)); });
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

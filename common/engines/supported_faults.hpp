@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 struct Reach {
   std::string_view system;             // its title
@@ -17,16 +17,16 @@ struct Reach {
 
   // Throws UsageError for what the user asks in vain. Of the scenario's own steps a power loss
   // becomes a crash, and others go.
-  void fit(check::RunOptions& options, const sim::Scenario& scenario) const;
+  void fit(properties::RunOptions& options, const simulator::Scenario& scenario) const;
 
  private:
   bool is_member(const std::string& name) const;
   bool is_real(const std::string& name) const;
   bool may_be_drawn() const;
-  bool has(const sim::Fault& fault) const;
-  bool parts_peers(const sim::Fault& fault) const;
+  bool has(const simulator::Fault& fault) const;
+  bool parts_peers(const simulator::Fault& fault) const;
   void check_steps(const std::vector<std::string>& steps) const;
   void fit_random(std::string& step) const;
 };
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

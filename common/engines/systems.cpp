@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <utility>
 
-namespace dsys::live {
+namespace dsys::engines {
 namespace {
 
 namespace files = std::filesystem;
@@ -104,4 +104,4 @@ Installation installation_of(const System& system) {
                                system.title, system.install));
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 struct Installation {
   std::string place;               // the program, or the jar
@@ -29,4 +29,4 @@ const System& system_named(std::string_view name);  // there must be one
 // Throws UsageError with the command that installs it.
 Installation installation_of(const System& system);
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

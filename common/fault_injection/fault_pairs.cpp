@@ -8,7 +8,7 @@
 #include <string_view>
 #include <tuple>
 
-namespace dsys::check {
+namespace dsys::fault_injection {
 namespace {
 
 // What happens at a place, whoever does it and to which key.
@@ -107,4 +107,4 @@ std::vector<Misfortune> pairs_of(std::span<const Place> undisturbed,
   return pairs;
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::fault_injection

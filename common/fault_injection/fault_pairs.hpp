@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-namespace dsys::check {
+namespace dsys::fault_injection {
 
 // A run with one fault, and the places that it had.
 struct Aftermath {
@@ -24,4 +24,4 @@ std::vector<Misfortune> pairs_of(std::span<const Place> undisturbed,
                                  std::span<const Mishap> mishaps, const Patience& patience,
                                  std::size_t most);
 
-}  // namespace dsys::check
+}  // namespace dsys::fault_injection

@@ -10,7 +10,7 @@
 #include <chrono>
 #include <cstddef>
 
-namespace dsys::check {
+namespace dsys::fault_injection {
 namespace {
 
 struct MishapWord {
@@ -193,7 +193,7 @@ void PlaceFinder::observe(const Event& event) {
               .peer = event.peer,
               .is_scripted = is_under_test(event.node) && !is_tried(event.node)};
   const AnyValue* const content =
-      event.kind == EventKind::sync ? written_[event.node].get() : sim::content_of(event);
+      event.kind == EventKind::sync ? written_[event.node].get() : simulator::content_of(event);
   if (content != nullptr) describe_place(*content, place);
   places_.push_back(place);
 }
@@ -276,4 +276,4 @@ std::vector<Misfortune> spread(const std::vector<Misfortune>& all, std::size_t m
   return some;
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::fault_injection

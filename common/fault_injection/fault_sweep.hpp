@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::check {
+namespace dsys::fault_injection {
 
 // What can go wrong at a place.
 enum class Mishap : std::uint8_t {
@@ -98,4 +98,4 @@ std::vector<Misfortune> misfortunes(std::span<const Place> places, std::span<con
 // happens all the time: each kind of moment has its share, spread evenly over the run.
 std::vector<Misfortune> spread(const std::vector<Misfortune>& all, std::size_t most);
 
-}  // namespace dsys::check
+}  // namespace dsys::fault_injection

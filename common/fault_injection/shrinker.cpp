@@ -11,7 +11,7 @@
 #include <set>
 #include <utility>
 
-namespace dsys::check {
+namespace dsys::fault_injection {
 namespace {
 
 using Script = std::vector<std::string>;
@@ -26,10 +26,10 @@ std::optional<Script> without_steps(const Script& script, std::size_t begin, std
   rest.insert(rest.end(), script.begin() + static_cast<std::ptrdiff_t>(end), script.end());
   if (waiting == Waiting::dropped) return rest;
   if (end == script.size()) return std::nullopt;
-  sim::StepText next = sim::halves_of(script[end]);
+  simulator::StepText next = simulator::halves_of(script[end]);
   if (!next.trigger.empty()) return std::nullopt;
   for (std::size_t i = end; i > begin && next.trigger.empty(); --i) {
-    next.trigger = sim::halves_of(script[i - 1]).trigger;
+    next.trigger = simulator::halves_of(script[i - 1]).trigger;
   }
   if (next.trigger.empty()) return std::nullopt;
   rest[begin] = next.joined();
@@ -40,7 +40,7 @@ Script without_names(const Script& script, const std::vector<std::string>& gone)
   Script rest;
   rest.reserve(script.size());
   for (const std::string& step : script) {
-    if (auto left = sim::without_nodes(step, gone)) rest.push_back(*std::move(left));
+    if (auto left = simulator::without_nodes(step, gone)) rest.push_back(*std::move(left));
   }
   return rest;
 }
@@ -209,4 +209,4 @@ std::optional<Shrunk> shrink(const ShrinkTask& task) {
   return Shrinker(task).shrink();
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::fault_injection

@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::check {
+namespace dsys::fault_injection {
 
 // What can be made smaller in a run.
 struct Staging {
@@ -55,4 +55,4 @@ struct Shrunk {
 // None if the start does not break what it should, or nothing could be taken away.
 std::optional<Shrunk> shrink(const ShrinkTask& task);
 
-}  // namespace dsys::check
+}  // namespace dsys::fault_injection

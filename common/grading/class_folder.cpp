@@ -189,7 +189,7 @@ void mind_kits_within(const std::string& folder, bool means_class) {
       "{}: has a dsys.json, and so have {} folders in it; for a class, name those: {}/*",
       in_quotes(folder), within, shell_quote((files::path(folder) / "").parent_path().string()));
   if (means_class) throw UsageError(both + "; for one student, add --submission");
-  screen::complain(both);
+  terminal::complain(both);
 }
 
 std::vector<std::string> entries_of_class(const std::string& folder) {

@@ -33,8 +33,8 @@ constexpr std::size_t path_lines_max = 14;
 
 // The run as it is told: the shrunk one, if there is one.
 problem::Recording run_again(const Graded& graded, const Loss& loss) {
-  const story::ShrunkRun* const shrunk = find_shrunk(graded, loss);
-  const story::Breakage breakage = breakage_of(loss);
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
+  const narration::Breakage breakage = breakage_of(loss);
   problem::RunRequest request{.scenario = breakage.scenario,
                               .options = shrunk == nullptr ? breakage.options : shrunk->options,
                               .record = trace::Detail::all};
@@ -49,18 +49,18 @@ bool is_timer(const trace::Entry& entry) {
 }
 
 // As a close-up, which by itself leaves timers out.
-void print_events(std::span<const trace::Entry> entries, screen::Terminal& terminal) {
+void print_events(std::span<const trace::Entry> entries, terminal::Terminal& terminal) {
   for (const trace::Entry& entry : entries) {
     if (is_timer(entry)) terminal.labelled(trace::columns_of(entry), trace::content_of(entry));
-    story::print_close_up(std::span(&entry, 1), terminal);
+    narration::print_close_up(std::span(&entry, 1), terminal);
   }
 }
 
-void print_causal_past(const Graded& graded, const Loss& loss, screen::Terminal& terminal) {
+void print_causal_past(const Graded& graded, const Loss& loss, terminal::Terminal& terminal) {
   const std::uint64_t end = loss.failure ? loss.failure->event : loss.verdict.event;
   std::vector<trace::Entry> entries = run_again(graded, loss).entries;
   if (end != 0) entries.resize(std::min<std::size_t>(entries.size(), end));
-  std::vector<trace::Entry> path = story::causal_past(entries);
+  std::vector<trace::Entry> path = narration::causal_past(entries);
   const std::size_t cut = path.size() > path_lines_max ? path.size() - path_lines_max : 0;
   const std::span<const trace::Entry> earlier = std::span(path).first(cut);
   const auto timer = std::find_if(earlier.begin(), earlier.end(), is_timer);
@@ -73,8 +73,8 @@ void print_causal_past(const Graded& graded, const Loss& loss, screen::Terminal&
                     : fmt::format("    What led to it, the last {} of {} events:", path_lines_max,
                                   path.size()));
   print_events(std::span(path).subspan(cut), terminal);
-  story::print_who_waits(entries, std::span(path).subspan(cut), loss.verdict, "    ", terminal);
-  const std::string doubled = story::doubled_request(entries, loss.verdict);
+  narration::print_who_waits(entries, std::span(path).subspan(cut), loss.verdict, "    ", terminal);
+  const std::string doubled = narration::doubled_request(entries, loss.verdict);
   if (!doubled.empty()) terminal.paragraph(doubled, 4);
 }
 
@@ -101,7 +101,7 @@ bool asks_for_something(std::span<const trace::Entry> rest, const trace::Entry& 
 
 // The first message or timer of a type that never made the program do anything: perhaps its handler
 // is still to be written.
-void print_unanswered(const Graded& graded, const Loss& loss, screen::Terminal& terminal) {
+void print_unanswered(const Graded& graded, const Loss& loss, terminal::Terminal& terminal) {
   const std::vector<trace::Entry> entries = run_again(graded, loss).entries;
   std::set<std::string_view> heeded;
   std::vector<const trace::Entry*> unheeded;
@@ -137,17 +137,17 @@ void print_unanswered(const Graded& graded, const Loss& loss, screen::Terminal& 
 
 // --- One story ---
 
-void print_reason(const Loss& loss, screen::Terminal& terminal) {
+void print_reason(const Loss& loss, terminal::Terminal& terminal) {
   switch (loss.kind) {
     case Loss::Kind::broken:
       if (loss.run == RunKind::search) {
-        story::print_broken(loss.verdict, story::at_step(loss.verdict), terminal);
+        narration::print_broken(loss.verdict, narration::at_step(loss.verdict), terminal);
       } else {
-        story::print_broken(loss.verdict, terminal);
+        narration::print_broken(loss.verdict, terminal);
       }
       break;
     case Loss::Kind::failed:
-      story::print_failure(*loss.failure, terminal);
+      narration::print_failure(*loss.failure, terminal);
       break;
     default:
       terminal.paragraph(loss_sentence(loss), 4);
@@ -156,8 +156,8 @@ void print_reason(const Loss& loss, screen::Terminal& terminal) {
 
 // A search starts where the story gets interesting, and its way is a shortest one: it is told
 // whole.
-void print_search(const Graded& graded, const Loss& loss, screen::Terminal& terminal) {
-  const search::Exploration& exploration = *find_exploration(*graded.problem, loss.scenario);
+void print_search(const Graded& graded, const Loss& loss, terminal::Terminal& terminal) {
+  const model_checker::Exploration& exploration = *find_exploration(*graded.problem, loss.scenario);
   terminal.paragraph(
       fmt::format("Every order of events was tried, from an opening on. Search {}: {}.",
                   exploration.name, exploration.title),
@@ -170,13 +170,13 @@ void print_search(const Graded& graded, const Loss& loss, screen::Terminal& term
   graded.implementation.play_in(request);
   const problem::Path path = graded.problem->retrace(request, loss.way);
   terminal.line(fmt::format("    A shortest way, {}:", counted(loss.way.size(), "step")));
-  story::print_way(path, terminal);
+  narration::print_way(path, terminal);
   terminal.line();
 }
 
 // The loss as the shrunk run has it: broken earlier, at another event, for another reason.
 Loss as_told(const Graded& graded, const Loss& loss) {
-  const story::ShrunkRun* const shrunk = find_shrunk(graded, loss);
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
   Loss told = loss;
   if (shrunk == nullptr) return told;
   if (shrunk->verdict() != nullptr) told.verdict = *shrunk->verdict();
@@ -186,8 +186,8 @@ Loss as_told(const Graded& graded, const Loss& loss) {
 
 // Where it was lost, and what led to it.
 void print_run(const Graded& graded, const Loss& loss, const Loss& told,
-               screen::Terminal& terminal) {
-  const sim::Scenario& scenario = *find_scenario(*graded.problem, loss.scenario);
+               terminal::Terminal& terminal) {
+  const simulator::Scenario& scenario = *find_scenario(*graded.problem, loss.scenario);
   terminal.paragraph(fmt::format("Scenario {} ({}), seed {}: {}.", scenario.name, scenario.id,
                                  loss.seed, scenario.title),
                      4);
@@ -199,17 +199,18 @@ void print_run(const Graded& graded, const Loss& loss, const Loss& told,
   }
   const bool has_path = loss.kind == Loss::Kind::failed ||
                         (loss.kind == Loss::Kind::broken && loss.verdict.event != 0);
-  const story::ShrunkRun* const shrunk = find_shrunk(graded, loss);
-  if (shrunk != nullptr) terminal.paragraph(story::shrunk_sentence(*graded.problem, *shrunk), 4);
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
+  if (shrunk != nullptr)
+    terminal.paragraph(narration::shrunk_sentence(*graded.problem, *shrunk), 4);
   if (has_path) print_causal_past(graded, told, terminal);
 }
 
 void print_story_of(const Graded& graded, const GroupResult& result, const Loss& loss,
-                    screen::Terminal& terminal) {
+                    terminal::Terminal& terminal) {
   const problem::Group& group = *result.group;
   terminal.line();
   terminal.line(terminal.styled(
-      screen::Style::strong,
+      terminal::Style::strong,
       fmt::format("{} {}: {} lost", group.id, group.name, counted(loss.points, "point"))));
   if (loss.kind == Loss::Kind::not_run) return terminal.paragraph(loss_sentence(loss), 4);
   const Loss told = as_told(graded, loss);
@@ -228,7 +229,7 @@ void print_story_of(const Graded& graded, const GroupResult& result, const Loss&
   }
   terminal.labelled("    Read:   ", fmt::format("dsys {} read --section \"{}\"",
                                                 graded.problem->name, group.section));
-  story::print_command("    Replay: ", replay_command(graded, loss), terminal);
+  narration::print_command("    Replay: ", replay_command(graded, loss), terminal);
 }
 
 // There is no story then.
@@ -238,7 +239,7 @@ bool has_never_run(const Loss& loss) {
 }
 
 // In a report each group is read by itself.
-void print_in_report(const Graded& graded, const ToldLoss& one, screen::Terminal& terminal) {
+void print_in_report(const Graded& graded, const ToldLoss& one, terminal::Terminal& terminal) {
   const Loss& loss = *one.loss;
   terminal.line(loss_sentence(loss));
   if (has_never_run(loss)) {
@@ -246,28 +247,30 @@ void print_in_report(const Graded& graded, const ToldLoss& one, screen::Terminal
   } else if (one.same_as.empty()) {
     print_story_of(graded, *one.result, loss, terminal);
   } else {
-    if (loss.failure) story::print_failure(*loss.failure, terminal);
+    if (loss.failure) narration::print_failure(*loss.failure, terminal);
     terminal.line(fmt::format("    The story is told under {}.", one.same_as));
-    story::print_command("    Replay: ", replay_command(graded, loss), terminal);
+    narration::print_command("    Replay: ", replay_command(graded, loss), terminal);
   }
 }
 
 // --- One run to look at ---
 
-page::Sight sight_of_loss(const Graded& graded, const problem::Group& group, const Loss& loss) {
+visualizer::Sight sight_of_loss(const Graded& graded, const problem::Group& group,
+                                const Loss& loss) {
   const problem::Problem& problem = *graded.problem;
-  const story::Breakage breakage = breakage_of(loss);
+  const narration::Breakage breakage = breakage_of(loss);
   std::vector<std::string_view> judged;
   if (!breakage.property.empty()) judged = {breakage.property};
-  const story::ShrunkRun* const shrunk = find_shrunk(graded, loss);
-  story::RunSpec run{.scenario = breakage.scenario,
-                     .run = shrunk == nullptr ? breakage.options : shrunk->options};
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
+  narration::RunSpec run{.scenario = breakage.scenario,
+                         .run = shrunk == nullptr ? breakage.options : shrunk->options};
   run.run.stop_when_broken = true;
-  page::Sight sight =
+  visualizer::Sight sight =
       loss.run == RunKind::search
-          ? page::sight_of_way(problem, graded.implementation,
-                               {.exploration = breakage.scenario, .properties = judged}, loss.way)
-          : page::sight_of_run(problem, graded.implementation, run, judged);
+          ? visualizer::sight_of_way(problem, graded.implementation,
+                                     {.exploration = breakage.scenario, .properties = judged},
+                                     loss.way)
+          : visualizer::sight_of_run(problem, graded.implementation, run, judged);
   sight.title = fmt::format("{} {}: {} lost in {}", group.id, group.name,
                             counted(loss.points, "point"), loss.scenario);
   sight.about =
@@ -278,7 +281,7 @@ page::Sight sight_of_loss(const Graded& graded, const problem::Group& group, con
     sight.about += fmt::format(" Hint: {}", hint_of(problem.rubric, group, as_told(graded, loss)));
   }
   sight.command = replay_command(graded, loss);
-  page::Film& film = sight.films[0];
+  visualizer::Film& film = sight.films[0];
   if (loss.kind == Loss::Kind::not_seen || !film.is_broken) film.point = loss_sentence(loss);
   film.is_broken = true;
   return sight;
@@ -286,8 +289,8 @@ page::Sight sight_of_loss(const Graded& graded, const problem::Group& group, con
 
 }  // namespace
 
-page::Album album_of_losses(const Graded& graded) {
-  page::Album album{
+visualizer::Album album_of_losses(const Graded& graded) {
+  visualizer::Album album{
       .title = fmt::format("dsys {} grade: {}", graded.problem->name, graded.implementation.text()),
       .if_empty = "No point is lost."};
   for (const ToldLoss& one : told_losses(graded.grade)) {
@@ -313,24 +316,24 @@ std::string replay_command(const Graded& graded, const Loss& loss) {
     return fmt::format("dsys {} check --explore {} --impl {}", problem, loss.scenario,
                        shell_quote(graded.implementation.word()));
   }
-  story::RunSpec options{.scenario = std::string(loss.scenario),
-                         .implementation = graded.implementation.word()};
+  narration::RunSpec options{.scenario = std::string(loss.scenario),
+                             .implementation = graded.implementation.word()};
   options.run = breakage_of(loss).options;
-  const story::ShrunkRun* const shrunk = find_shrunk(graded, loss);
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
   if (shrunk != nullptr)
-    options = story::shrunk_demo(options.scenario, options.implementation, *shrunk);
+    options = narration::shrunk_demo(options.scenario, options.implementation, *shrunk);
   // The folder in place of its command: so the program is built first.
-  if (!kit.empty()) options.implementation = story::RunSpec{}.implementation;
-  std::string words = story::command_words(*graded.problem, options);
+  if (!kit.empty()) options.implementation = narration::RunSpec{}.implementation;
+  std::string words = narration::command_words(*graded.problem, options);
   words.insert(words.find(" --"), kit);
   return fmt::format("dsys {} --trace all", words);
 }
 
-void print_stories(const Graded& graded, screen::Terminal& terminal) {
+void print_stories(const Graded& graded, terminal::Terminal& terminal) {
   for (const ToldLoss& one : told_losses(graded.grade)) {
     if (has_never_run(*one.loss)) {
       terminal.line();
-      return story::print_failure(*one.loss->failure, terminal);
+      return narration::print_failure(*one.loss->failure, terminal);
     }
     if (one.same_as.empty()) {
       print_story_of(graded, *one.result, *one.loss, terminal);
@@ -350,7 +353,7 @@ std::vector<std::string> group_stories(const Graded& graded) {
   const std::vector<ToldLoss> losses = told_losses(graded.grade);
   std::vector<std::string> stories;
   for (const GroupResult& result : graded.grade.groups) {
-    stories.push_back(screen::printed([&](screen::Terminal& terminal) {
+    stories.push_back(terminal::printed([&](terminal::Terminal& terminal) {
       bool is_first = true;
       for (const ToldLoss& one : losses) {
         if (one.result != &result || one.same_as == result.group->id) continue;

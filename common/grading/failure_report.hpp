@@ -16,12 +16,12 @@ namespace dsys::grading {
 std::string replay_command(const Graded& graded, const Loss& loss);
 
 // Every lost point as a story.
-void print_stories(const Graded& graded, screen::Terminal& terminal);
+void print_stories(const Graded& graded, terminal::Terminal& terminal);
 
 // The same as a text for each group.
 std::vector<std::string> group_stories(const Graded& graded);
 
 // And as runs to look at.
-page::Album album_of_losses(const Graded& graded);
+visualizer::Album album_of_losses(const Graded& graded);
 
 }  // namespace dsys::grading

@@ -24,8 +24,8 @@
 namespace dsys::grading {
 namespace {
 
-check::Efficiency measure(const problem::Problem& problem,
-                          const problem::ImplementationChoice& choice) {
+properties::Efficiency measure(const problem::Problem& problem,
+                               const problem::ImplementationChoice& choice) {
   problem::RunRequest request{.scenario = std::string(problem.rubric.efficiency_scenario),
                               .measures = true};
   choice.play_in(request);
@@ -45,14 +45,14 @@ void shrink_losses(Graded& all, unsigned jobs) {
     const bool is_shortest = one.loss->run == RunKind::search;
     if (has_run && !is_shortest && one.same_as.empty()) told.push_back(one.loss);
   }
-  screen::ProgressBar bar("shrinking");
+  terminal::ProgressBar bar("shrinking");
   std::mutex mutex;
   std::size_t done = 0;
   parallel_for(0, told.size(), jobs, [&](std::size_t i) {
-    story::Breakage breakage = breakage_of(*told[i]);
+    narration::Breakage breakage = breakage_of(*told[i]);
     breakage.runs_max = std::clamp(runs_of_all_stories / told.size(), runs_of_story_min,
-                                   story::runs_of_program_max);
-    auto shrunk = story::shrunk_run(*all.problem, all.implementation, breakage);
+                                   narration::runs_of_program_max);
+    auto shrunk = narration::shrunk_run(*all.problem, all.implementation, breakage);
     const std::scoped_lock lock(mutex);
     if (shrunk) all.shrunk.emplace(run_key(*told[i]), *std::move(shrunk));
     bar.show(++done, told.size());
@@ -85,7 +85,7 @@ Graded graded(const problem::Problem& problem, const problem::ImplementationChoi
              .grade = {},
              .efficiency = {},
              .reference = {}};
-  screen::ProgressBar bar("grading");
+  terminal::ProgressBar bar("grading");
   all.grade = grade(problem.rubric,
                     {.stage = options.stage,
                      .group = options.group,
@@ -105,10 +105,10 @@ Graded graded(const problem::Problem& problem, const problem::ImplementationChoi
 // Other tools are told as of a program that does not start.
 Graded not_built(const problem::Problem& problem, const starter_kits::BuiltProgram& program,
                  const GradeOptions& options) {
-  const check::RunFailure failure{.node = node_id('n', 1),
-                                  .what = "does not build: " + *program.complaint,
-                                  .given = {},
-                                  .last_words = {}};
+  const properties::RunFailure failure{.node = node_id('n', 1),
+                                       .what = "does not build: " + *program.complaint,
+                                       .given = {},
+                                       .last_words = {}};
   const auto fail = [&](const GradedRun& /*run*/) {
     return Outcome{.result = {.verdicts = {}, .failure = failure}};
   };
@@ -159,7 +159,7 @@ Graded graded_program(const problem::Problem& problem, const GradeOptions& optio
   return all;
 }
 
-const story::ShrunkRun* find_shrunk(const Graded& graded, const Loss& loss) {
+const narration::ShrunkRun* find_shrunk(const Graded& graded, const Loss& loss) {
   const auto found = graded.shrunk.find(run_key(loss));
   return found == graded.shrunk.end() ? nullptr : &found->second;
 }

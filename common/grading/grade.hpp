@@ -37,9 +37,9 @@ struct Graded {
   problem::ImplementationChoice implementation;
   unsigned pass = pass_percent;
   Grade grade;
-  check::Efficiency efficiency;
-  check::Efficiency reference;
-  std::map<std::string, story::ShrunkRun> shrunk{};  // of the losses that are told, by run_key
+  properties::Efficiency efficiency;
+  properties::Efficiency reference;
+  std::map<std::string, narration::ShrunkRun> shrunk{};  // of the losses that are told, by run_key
   Hints hints = Hints::first;
   // Of a report: the program's folder, seen from the student's, in which replays are typed.
   std::string students_kit{};
@@ -64,6 +64,6 @@ Outcome outcome_of(const problem::Problem& problem, const problem::Implementatio
                    const GradedRun& run);
 
 // Null if the run could not be made smaller.
-const story::ShrunkRun* find_shrunk(const Graded& graded, const Loss& loss);
+const narration::ShrunkRun* find_shrunk(const Graded& graded, const Loss& loss);
 
 }  // namespace dsys::grading

@@ -21,11 +21,12 @@ std::string run_key(const Loss& loss) {
                      loss.failure ? loss.failure->what : std::string(loss.verdict.text.id));
 }
 
-story::Breakage breakage_of(const Loss& loss) {
-  story::Breakage breakage{.scenario = std::string(loss.scenario),
-                           .options = {.seed = loss.seed},
-                           .property = loss.kind == Loss::Kind::broken ? loss.verdict.text.id : "",
-                           .failure = loss.failure};
+narration::Breakage breakage_of(const Loss& loss) {
+  narration::Breakage breakage{
+      .scenario = std::string(loss.scenario),
+      .options = {.seed = loss.seed},
+      .property = loss.kind == Loss::Kind::broken ? loss.verdict.text.id : "",
+      .failure = loss.failure};
   if (loss.misfortune) breakage.options.faults = loss.misfortune->faults;
   return breakage;
 }

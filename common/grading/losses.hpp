@@ -12,7 +12,7 @@ namespace dsys::grading {
 
 // The run that a loss comes from, and what broke in it.
 std::string run_key(const Loss& loss);
-story::Breakage breakage_of(const Loss& loss);
+narration::Breakage breakage_of(const Loss& loss);
 
 // A loss that is told in full: the first of those that come from the same.
 struct ToldLoss {

@@ -51,7 +51,7 @@ std::string_view word_of(RunKind run) {
 
 Json loss_json(const Graded& graded, const GroupResult& result, const Loss& loss) {
   const bool has_verdict = loss.kind == Loss::Kind::broken || loss.kind == Loss::Kind::not_seen;
-  const story::ShrunkRun* const shrunk = find_shrunk(graded, loss);
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
   return {
       {"kind", word_of(loss.kind)},
       {"points", loss.points},
@@ -60,19 +60,20 @@ Json loss_json(const Graded& graded, const GroupResult& result, const Loss& loss
       {"seed", loss.seed},
       {"faults", loss.misfortune ? Json(loss.misfortune->faults) : Json::array()},
       {"sentence", loss_sentence(loss)},
-      {"verdict", has_verdict ? story::verdict_json(loss.verdict) : Json()},
-      {"failure", story::failure_json(loss.failure)},
+      {"verdict", has_verdict ? narration::verdict_json(loss.verdict) : Json()},
+      {"failure", narration::failure_json(loss.failure)},
       {"hint", graded.hints == Hints::none ? std::string_view()
                                            : hint_of(graded.problem->rubric, *result.group, loss)},
       {"section", result.group->section},
       {"replay", replay_command(graded, loss)},
       {"steps", Json::array_of(loss.way, Json::raw)},
-      {"shrunk", shrunk == nullptr ? Json()
-                                   : story::shrunk_json(*graded.problem, std::string(loss.scenario),
-                                                        graded.implementation.word(), *shrunk)}};
+      {"shrunk", shrunk == nullptr
+                     ? Json()
+                     : narration::shrunk_json(*graded.problem, std::string(loss.scenario),
+                                              graded.implementation.word(), *shrunk)}};
 }
 
-Json efficiency_json(const check::Efficiency& one) {
+Json efficiency_json(const properties::Efficiency& one) {
   return {{"operations", one.operations},
           {"messages", one.messages},
           {"records", one.records},

@@ -22,7 +22,7 @@ void add_new(Values& values, const Value& value) {
 }
 
 // So many runs of a drill; fewer of a program that makes a long run of what is short.
-std::size_t affordable(std::size_t wanted, const check::RunResult& first) {
+std::size_t affordable(std::size_t wanted, const properties::RunResult& first) {
   constexpr std::uint64_t events_of_run = 1000;
   constexpr std::size_t runs_min = 3;
   const std::uint64_t events =
@@ -31,7 +31,7 @@ std::size_t affordable(std::size_t wanted, const check::RunResult& first) {
   return std::min(wanted, std::max(runs, runs_min));
 }
 
-problem::Drill single_of(const problem::Drill& drill, check::Mishap mishap) {
+problem::Drill single_of(const problem::Drill& drill, fault_injection::Mishap mishap) {
   return {.scenario = drill.scenario, .mishaps = {mishap}, .time = drill.time, .most = drill.most};
 }
 
@@ -48,7 +48,8 @@ const GradedRun& undisturbed_run(const problem::Drill& drill, const std::vector<
                        [&](const GradedRun& run) { return is_run_of(drill, run); });
 }
 
-check::Patience patience_in(const problem::Drill& drill, check::Patience patience) {
+fault_injection::Patience patience_in(const problem::Drill& drill,
+                                      fault_injection::Patience patience) {
   if (drill.time > 0ns) patience.long_time = drill.time;
   return patience;
 }
@@ -87,7 +88,8 @@ void Demand::add_runs_of(const problem::Check& check) {
   for (const auto exploration : check.searches) add_new(searches_, exploration);
   for (const problem::Drill& drill : check.drills) {
     add_new(drilled_, drill.scenario);
-    for (const check::Mishap mishap : drill.mishaps) add_new(singles_, single_of(drill, mishap));
+    for (const fault_injection::Mishap mishap : drill.mishaps)
+      add_new(singles_, single_of(drill, mishap));
     if (drill.pairs > 0) add_new(paired_, drill);
   }
 }
@@ -117,7 +119,8 @@ std::vector<GradedRun> Demand::first_runs() const {
   return runs;
 }
 
-GradedRun Demand::run_of(const problem::Drill& drill, check::Misfortune misfortune) const {
+GradedRun Demand::run_of(const problem::Drill& drill,
+                         fault_injection::Misfortune misfortune) const {
   return {.kind = RunKind::drill,
           .scenario = drill.scenario,
           .properties = properties_,
@@ -127,12 +130,14 @@ GradedRun Demand::run_of(const problem::Drill& drill, check::Misfortune misfortu
 
 std::vector<GradedRun> Demand::drilled_runs(const std::vector<GradedRun>& made,
                                             const ResultOf& result_of,
-                                            const check::Patience& patience) const {
+                                            const fault_injection::Patience& patience) const {
   std::vector<GradedRun> runs;
   for (const problem::Drill& drill : singles_) {
-    const check::RunResult& first = result_of(undisturbed_run(drill, made));
-    const auto all = check::misfortunes(first.places, drill.mishaps, patience_in(drill, patience));
-    for (check::Misfortune& one : check::spread(all, affordable(drill.most, first))) {
+    const properties::RunResult& first = result_of(undisturbed_run(drill, made));
+    const auto all =
+        fault_injection::misfortunes(first.places, drill.mishaps, patience_in(drill, patience));
+    for (fault_injection::Misfortune& one :
+         fault_injection::spread(all, affordable(drill.most, first))) {
       GradedRun& run = runs.emplace_back(run_of(drill, std::move(one)));
       run.finds_places =
           std::any_of(paired_.begin(), paired_.end(),
@@ -144,20 +149,21 @@ std::vector<GradedRun> Demand::drilled_runs(const std::vector<GradedRun>& made,
 
 std::vector<GradedRun> Demand::paired_runs(const std::vector<GradedRun>& made,
                                            const ResultOf& result_of,
-                                           const check::Patience& patience) const {
+                                           const fault_injection::Patience& patience) const {
   std::vector<GradedRun> runs;
   for (const problem::Drill& drill : paired_) {
-    std::vector<check::Aftermath> aftermaths;
-    for (const check::Mishap mishap : drill.mishaps) {  // in its own order, whoever else is graded
+    std::vector<fault_injection::Aftermath> aftermaths;
+    for (const fault_injection::Mishap mishap :
+         drill.mishaps) {  // in its own order, whoever else is graded
       for (const GradedRun& run : made) {
         if (!run.misfortune || run.misfortune->mishap != mishap || !is_run_of(drill, run)) continue;
         aftermaths.push_back({&*run.misfortune, result_of(run).places});
       }
     }
-    const check::RunResult& first = result_of(undisturbed_run(drill, made));
-    for (check::Misfortune& both :
-         check::pairs_of(first.places, aftermaths, drill.mishaps, patience_in(drill, patience),
-                         affordable(drill.pairs, first))) {
+    const properties::RunResult& first = result_of(undisturbed_run(drill, made));
+    for (fault_injection::Misfortune& both :
+         fault_injection::pairs_of(first.places, aftermaths, drill.mishaps,
+                                   patience_in(drill, patience), affordable(drill.pairs, first))) {
       runs.push_back(run_of(drill, std::move(both)));
     }
   }
@@ -165,15 +171,15 @@ std::vector<GradedRun> Demand::paired_runs(const std::vector<GradedRun>& made,
 }
 
 bool Demand::pays_for(const problem::Check& check, const GradedRun& run,
-                      const check::PropertyText& property) const {
+                      const properties::PropertyText& property) const {
   const auto names = [&](const Staged& one) {
     return contains(one.check->properties, property.id);
   };
   const auto runs = [&](const Staged& one) { return concerns(*one.check, run); };
   const auto asks = [&](const Staged& one) { return asks_for(*one.check, run, property.id); };
   if (std::any_of(whole_.begin(), whole_.end(), asks)) return asks({&check});
-  const bool counts =
-      property.kind == check::PropertyKind::always || contains(rubric_.everywhere, property.id);
+  const bool counts = property.kind == properties::PropertyKind::always ||
+                      contains(rubric_.everywhere, property.id);
   const auto namer = std::find_if(whole_.begin(), whole_.end(), names);
   if (!counts || namer == whole_.end()) return false;
   const auto runner = std::find_if(whole_.begin(), whole_.end(), runs);

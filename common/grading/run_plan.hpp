@@ -23,18 +23,18 @@ class Demand {
 
   // Runs are made in three rounds, each from what the ones before came to: all as they are, drills
   // with one fault, and with two.
-  using ResultOf = std::function<const check::RunResult&(const GradedRun& run)>;
+  using ResultOf = std::function<const properties::RunResult&(const GradedRun& run)>;
   std::vector<GradedRun> first_runs() const;
   std::vector<GradedRun> drilled_runs(const std::vector<GradedRun>& made, const ResultOf& result_of,
-                                      const check::Patience& patience) const;
+                                      const fault_injection::Patience& patience) const;
   std::vector<GradedRun> paired_runs(const std::vector<GradedRun>& made, const ResultOf& result_of,
-                                     const check::Patience& patience) const;
+                                     const fault_injection::Patience& patience) const;
 
   // A broken property costs whoever asks for it in this run. If nobody does, and it must hold
   // everywhere, it costs the first stage that has both the run and the property. That is so
   // whichever stages are graded: points that are won stay won.
   bool pays_for(const problem::Check& check, const GradedRun& run,
-                const check::PropertyText& property) const;
+                const properties::PropertyText& property) const;
 
  private:
   struct Staged {
@@ -43,7 +43,7 @@ class Demand {
   };
 
   void add_runs_of(const problem::Check& check);
-  GradedRun run_of(const problem::Drill& drill, check::Misfortune misfortune) const;
+  GradedRun run_of(const problem::Drill& drill, fault_injection::Misfortune misfortune) const;
 
   const problem::Rubric& rubric_;
   std::vector<Staged> whole_;  // of all stages

@@ -37,12 +37,12 @@ std::vector<GroupResult> groups_of(const problem::Rubric& rubric, unsigned stage
 }
 
 // Whether a run costs points by itself, whatever the others come to.
-bool costs_points(const Demand& demand, const GradedRun& run, const check::RunResult& result) {
+bool costs_points(const Demand& demand, const GradedRun& run, const properties::RunResult& result) {
   return std::any_of(
       demand.checks().begin(), demand.checks().end(), [&](const problem::Check* check) {
         if (result.failure) return concerns(*check, run);
         return std::any_of(result.verdicts.begin(), result.verdicts.end(),
-                           [&](const check::Verdict& one) {
+                           [&](const properties::Verdict& one) {
                              return one.is_broken() && demand.pays_for(*check, run, one.text);
                            });
       });
@@ -104,10 +104,11 @@ class Runner {
   std::size_t done_ = 0;
 };
 
-const check::Verdict& verdict_of(const check::RunResult& result, std::string_view property) {
+const properties::Verdict& verdict_of(const properties::RunResult& result,
+                                      std::string_view property) {
   const auto found =
       std::find_if(result.verdicts.begin(), result.verdicts.end(),
-                   [&](const check::Verdict& one) { return one.text.id == property; });
+                   [&](const properties::Verdict& one) { return one.text.id == property; });
   DSYS_ASSERT(found != result.verdicts.end());
   return *found;
 }
@@ -147,7 +148,7 @@ class Examiner {
       loss.way = outcome.way;
       return consider(std::move(loss));
     }
-    for (const check::Verdict& verdict : outcome.result.verdicts) {
+    for (const properties::Verdict& verdict : outcome.result.verdicts) {
       if (verdict.is_broken() && pays_for(run, verdict.text)) {
         first_payers_.emplace(verdict.text.id, check_);
         Loss loss = with(loss_of(run, Loss::Kind::broken), verdict);
@@ -159,13 +160,13 @@ class Examiner {
     // Of a run that was cut short nobody can say what would have come in the end.
     for (const std::string_view property : check_->properties) {
       const bool is_undecided =
-          verdict_of(outcome.result, property).text.kind == check::PropertyKind::eventually;
+          verdict_of(outcome.result, property).text.kind == properties::PropertyKind::eventually;
       if (is_undecided) consider(loss_of(run, Loss::Kind::storm));
     }
   }
 
   // A mistake that has cost points already costs no more of a check that does not ask for it.
-  bool pays_for(const GradedRun& run, const check::PropertyText& property) const {
+  bool pays_for(const GradedRun& run, const properties::PropertyText& property) const {
     if (!demand_.pays_for(*check_, run, property)) return false;
     const auto payer = first_payers_.find(property.id);
     return payer == first_payers_.end() || payer->second == check_ ||
@@ -187,8 +188,8 @@ class Examiner {
     for (std::size_t i = 0; i < runs_.size(); ++i) {
       const GradedRun& run = runs_[i];
       if (run.scenario != scenario || run.kind != kind || run.misfortune) continue;
-      const check::Verdict& verdict = verdict_of(outcomes_[i].result, witness);
-      if (verdict.outcome == check::Verdict::Outcome::seen) return;
+      const properties::Verdict& verdict = verdict_of(outcomes_[i].result, witness);
+      if (verdict.outcome == properties::Verdict::Outcome::seen) return;
       const bool was_cut = outcomes_[i].result.ending.exhausted;
       const auto lost_by = was_cut ? Loss::Kind::storm : Loss::Kind::not_seen;
       if (!unseen) unseen = with(loss_of(run, lost_by), verdict);
@@ -206,7 +207,7 @@ class Examiner {
     loss.misfortune = run.misfortune;
     return loss;
   }
-  static Loss with(Loss loss, const check::Verdict& verdict) {
+  static Loss with(Loss loss, const properties::Verdict& verdict) {
     loss.verdict = verdict;
     return loss;
   }
@@ -238,7 +239,7 @@ void make_runs(const Demand& demand, const GradingOptions& options, std::vector<
   const auto is_lost = [&](const problem::Check* check) {
     return Examiner(demand, runs, outcomes).loss_in(*check).has_value();
   };
-  const Demand::ResultOf result_of = [&](const GradedRun& run) -> const check::RunResult& {
+  const Demand::ResultOf result_of = [&](const GradedRun& run) -> const properties::RunResult& {
     return outcomes[static_cast<std::size_t>(&run - runs.data())].result;
   };
   Runner runner(demand, options);
@@ -281,8 +282,8 @@ unsigned stage_reached(const Grade& grade) {
 
 }  // namespace
 
-check::RunOptions GradedRun::options() const {
-  check::RunOptions run{.seed = seed, .finds_places = finds_places};
+properties::RunOptions GradedRun::options() const {
+  properties::RunOptions run{.seed = seed, .finds_places = finds_places};
   if (misfortune) run.faults = misfortune->faults;
   return run;
 }

@@ -39,10 +39,10 @@ struct Loss {
   RunKind run = RunKind::scenario;
   std::string_view scenario;  // or exploration
   std::uint64_t seed = 1;
-  std::optional<check::Misfortune> misfortune{};  // of a drill
-  std::vector<std::string> way{};                 // of a search: its steps
-  check::Verdict verdict;                         // broken, not_seen: of that property
-  std::optional<check::RunFailure> failure;       // failed
+  std::optional<fault_injection::Misfortune> misfortune{};  // of a drill
+  std::vector<std::string> way{};                           // of a search: its steps
+  properties::Verdict verdict;                              // broken, not_seen: of that property
+  std::optional<properties::RunFailure> failure;            // failed
 };
 
 struct GroupResult {
@@ -64,7 +64,7 @@ struct Cost {
 // A search that cannot be made of this program. It costs nothing.
 struct NotSearched {
   std::string_view exploration;
-  check::RunFailure why;
+  properties::RunFailure why;
 };
 
 struct Grade {
@@ -92,24 +92,24 @@ struct GradedRun {
   std::uint64_t seed = 1;
   std::vector<std::string_view> properties{};
   bool finds_places = false;
-  std::optional<check::Misfortune> misfortune{};
+  std::optional<fault_injection::Misfortune> misfortune{};
   const problem::Drill* drill = nullptr;  // that the misfortune comes from
 
-  check::RunOptions options() const;
+  properties::RunOptions options() const;
 };
 
 // What a run came to. Of a search only what is broken has a verdict.
 struct Outcome {
-  check::RunResult result;
-  std::vector<std::string> way{};                   // of a search: the steps to what is broken
-  std::optional<check::RunFailure> not_searched{};  // why
+  properties::RunResult result;
+  std::vector<std::string> way{};                        // of a search: the steps to what is broken
+  std::optional<properties::RunFailure> not_searched{};  // why
 };
 
 struct GradingOptions {
   unsigned stage = 0;        // up to this one; 0: all
   std::string_view group{};  // only its runs; empty: those of all
   unsigned jobs = 1;
-  check::Patience patience{};
+  fault_injection::Patience patience{};
   bool stops_at_loss = false;  // once some points are lost; how many there would be is not known
   std::function<Outcome(const GradedRun& run)> run;                  // called by several threads
   std::function<void(std::size_t done, std::size_t of)> progress{};  // one at a time

@@ -28,7 +28,7 @@ std::string program_words(const GradeOptions& options) {
                               : fmt::format("--exec {}", shell_quote(options.exec));
 }
 
-void print_group(const GroupResult& result, screen::Terminal& terminal) {
+void print_group(const GroupResult& result, terminal::Terminal& terminal) {
   const bool is_full = result.losses.empty();
   const unsigned of = problem::points_of(*result.group);
   std::vector<std::string> causes;
@@ -39,14 +39,15 @@ void print_group(const GroupResult& result, screen::Terminal& terminal) {
     if (std::count(causes.begin(), causes.end(), what) == 0) causes.push_back(what);
   }
   const std::string why = fmt::format("{}", fmt::join(causes, ", "));
-  terminal.labelled(fmt::format("  {} {:<3} ",
-                                terminal.styled(is_full ? screen::Style::good : screen::Style::bad,
-                                                fmt::format("{:>2} of {:>2}", result.points, of)),
-                                result.group->id),
-                    fmt::format("{}{}", result.group->name, why.empty() ? "" : ": lost by " + why));
+  terminal.labelled(
+      fmt::format("  {} {:<3} ",
+                  terminal.styled(is_full ? terminal::Style::good : terminal::Style::bad,
+                                  fmt::format("{:>2} of {:>2}", result.points, of)),
+                  result.group->id),
+      fmt::format("{}{}", result.group->name, why.empty() ? "" : ": lost by " + why));
 }
 
-std::string per_operation(const check::Efficiency& one) {
+std::string per_operation(const properties::Efficiency& one) {
   const auto per = [&](std::uint64_t count) {
     return fmt::format("{}.{}", count / one.operations, count * 10 / one.operations % 10);
   };
@@ -69,7 +70,7 @@ std::string_view how_often(RunKind run) {
 }
 
 // The costliest first.
-void print_timing(const Graded& all, screen::Terminal& terminal) {
+void print_timing(const Graded& all, terminal::Terminal& terminal) {
   std::vector<Cost> costs = all.grade.costs;
   std::stable_sort(costs.begin(), costs.end(), [](const Cost& left, const Cost& right) {
     return left.seconds > right.seconds;
@@ -85,14 +86,14 @@ void print_timing(const Graded& all, screen::Terminal& terminal) {
 }
 
 // With the last that the program said of it.
-std::string reason_of(const check::RunFailure& why) {
+std::string reason_of(const properties::RunFailure& why) {
   const std::string words = why.last_words.substr(0, why.last_words.find_last_not_of('\n') + 1);
   const std::string last = words.substr(words.rfind('\n') + 1);
   return fmt::format("{} {}{}{}", why.node, why.what, last.empty() ? "" : ": ", last);
 }
 
 // Those that cannot be made, with the reason that the first of them has.
-void print_not_searched(const Graded& all, screen::Terminal& terminal) {
+void print_not_searched(const Graded& all, terminal::Terminal& terminal) {
   const auto& left_out = all.grade.not_searched;
   if (left_out.empty()) return;
   terminal.line();
@@ -103,7 +104,7 @@ void print_not_searched(const Graded& all, screen::Terminal& terminal) {
                                 reason_of(left_out[0].why)));
 }
 
-void print_next(const Graded& all, const GradeOptions& options, screen::Terminal& terminal) {
+void print_next(const Graded& all, const GradeOptions& options, terminal::Terminal& terminal) {
   const Grade& grade = all.grade;
   const problem::Rubric& rubric = all.problem->rubric;
   if (!options.group.empty()) {
@@ -123,22 +124,23 @@ void print_next(const Graded& all, const GradeOptions& options, screen::Terminal
         all.problem->name));
     if (counts_as_progress(all, options) && all.students_kit.empty()) {
       const std::string folder = options.exec.empty() ? " " + program_words(options) : "";
-      story::print_command("How the reference does it: ",
-                           fmt::format("dsys {} solution{}", all.problem->name, folder), terminal);
+      narration::print_command("How the reference does it: ",
+                               fmt::format("dsys {} solution{}", all.problem->name, folder),
+                               terminal);
     }
     if (all.problem->engine.empty()) return;
-    story::print_command("Now on the real one: ",
-                         fmt::format("dsys {} demo {} --engine {}", all.problem->name,
-                                     program_words(options), all.problem->engine),
-                         terminal);
+    narration::print_command("Now on the real one: ",
+                             fmt::format("dsys {} demo {} --engine {}", all.problem->name,
+                                         program_words(options), all.problem->engine),
+                             terminal);
   }
 }
 
-void print_grade(const Graded& all, const GradeOptions& options, screen::Terminal& terminal) {
+void print_grade(const Graded& all, const GradeOptions& options, terminal::Terminal& terminal) {
   const Grade& grade = all.grade;
   const problem::Rubric& rubric = all.problem->rubric;
-  terminal.line(terminal.styled(
-      screen::Style::strong, fmt::format("{}: {}", all.problem->title, all.implementation.text())));
+  terminal.line(terminal.styled(terminal::Style::strong, fmt::format("{}: {}", all.problem->title,
+                                                                     all.implementation.text())));
   unsigned stage = 0;
   for (const GroupResult& one : grade.groups) {
     if (one.stage != stage) {
@@ -156,14 +158,14 @@ void print_grade(const Graded& all, const GradeOptions& options, screen::Termina
   print_not_searched(all, terminal);
   if (options.timing) print_timing(all, terminal);
   terminal.line();
-  const screen::Style style =
-      grade.points == grade.of ? screen::Style::good : screen::Style::strong;
+  const terminal::Style style =
+      grade.points == grade.of ? terminal::Style::good : terminal::Style::strong;
   terminal.line(terminal.styled(style, fmt::format("{} of {} points", grade.points, grade.of)));
   print_next(all, options, terminal);
 }
 
 // Of a grade that stopped there.
-void print_first_loss(const Graded& all, screen::Terminal& terminal) {
+void print_first_loss(const Graded& all, terminal::Terminal& terminal) {
   if (all.grade.points == all.grade.of) {
     return terminal.line(fmt::format("{} of {} points", all.grade.points, all.grade.of));
   }
@@ -171,14 +173,14 @@ void print_first_loss(const Graded& all, screen::Terminal& terminal) {
     if (one.loss->kind == Loss::Kind::not_run) continue;
     terminal.paragraph(
         fmt::format("Points are lost in {}: {}", one.result->group->id, loss_sentence(*one.loss)));
-    return story::print_command("Replay: ", replay_command(all, *one.loss), terminal);
+    return narration::print_command("Replay: ", replay_command(all, *one.loss), terminal);
   }
 }
 
 }  // namespace
 
 void print_graded(const Graded& all, const GradeOptions& options,
-                  const starter_kits::BuiltProgram& program, screen::Terminal& terminal) {
+                  const starter_kits::BuiltProgram& program, terminal::Terminal& terminal) {
   if (program.complaint) return starter_kits::print_complaint(program, terminal);
   if (options.first_loss) return print_first_loss(all, terminal);
   print_grade(all, options, terminal);

@@ -9,6 +9,6 @@ namespace dsys::grading {
 
 // Prints the build error instead if the program does not build.
 void print_graded(const Graded& all, const GradeOptions& options,
-                  const starter_kits::BuiltProgram& program, screen::Terminal& terminal);
+                  const starter_kits::BuiltProgram& program, terminal::Terminal& terminal);
 
 }  // namespace dsys::grading

@@ -15,7 +15,7 @@
 
 #include <unistd.h>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
 
 std::optional<Syntax> syntax_named(const std::string& name) {
@@ -25,14 +25,14 @@ std::optional<Syntax> syntax_named(const std::string& name) {
   throw UsageError(fmt::format("--format {}: must be json or edn", in_quotes(name)));
 }
 
-history::HistoryFile file_of(const HistoryOptions& options) {
+HistoryFile file_of(const HistoryOptions& options) {
   // The parts of a record take many times as much as its text.
   return {.path = options.file,
           .syntax = syntax_named(options.format),
           .record_max = (options.memory << 20U) / 16};
 }
 
-HistoryCounts read_all(Pairing pairing, const history::RecordReader& reader, Ticker& ticker) {
+HistoryCounts read_all(Pairing pairing, const RecordReader& reader, Ticker& ticker) {
   while (pairing.take_next()) ticker.have_read(reader.record());
   ticker.have_read_all();
   HistoryCounts counts = pairing.counts();
@@ -48,7 +48,7 @@ int judge_and_report(const HistoryOptions& options, Terminal& terminal) {
   Origins origins;
   const JudgeSetting setting{model_named(options.model), options, origins};
   const std::unique_ptr<HistoryJudge> judge = setting.model.judge(setting);
-  history::RecordReader reader(file_of(options), origins);
+  RecordReader reader(file_of(options), origins);
   std::optional<Terminal> html;  // a file that cannot be written is refused before the work
   std::optional<Terminal> svg;
   if (!options.html.empty()) html.emplace("--html", options.html);
@@ -91,13 +91,13 @@ int check_history(const HistoryOptions& options, Terminal& terminal) {
 int sort_history(const HistoryOptions& options, Terminal& terminal) {
   try {
     Origins origins;
-    history::RecordReader reader(file_of(options), origins);
+    RecordReader reader(file_of(options), origins);
     const MemoryLimit limit(options.memory);
-    for (const std::string& record : history::sorted_by_time(reader)) terminal.line(record);
+    for (const std::string& record : sorted_by_time(reader)) terminal.line(record);
     return exit_fine;
   } catch (const std::bad_alloc&) {
     refuse_length(options);
   }
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

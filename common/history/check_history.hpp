@@ -4,10 +4,10 @@
 
 #include "common/history/checker.hpp"
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 // Each gives the exit status, or throws UsageError.
 int check_history(const HistoryOptions& options, Terminal& terminal);
 int sort_history(const HistoryOptions& options, Terminal& terminal);
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "common/history/input/lines.hpp"
-#include "common/terminal/terminal.hpp"
 #include "common/history/report/timeline.hpp"
+#include "common/terminal/terminal.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -13,14 +13,10 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
-using history::HistoryLine;
-using history::LineType;
-using history::Origins;
-using history::RecordRange;
-using screen::Style;
-using screen::Terminal;
+using terminal::Style;
+using terminal::Terminal;
 
 struct HistoryOptions {
   std::string file = "-";
@@ -109,4 +105,4 @@ std::unique_ptr<HistoryJudge> object_judge(const JudgeSetting& setting);
 // The judge of transactions: which isolation levels the history rules out.
 std::unique_ptr<HistoryJudge> transaction_judge(const JudgeSetting& setting);
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

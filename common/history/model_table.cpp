@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
 
 const std::vector<HistoryModel> models{
@@ -143,4 +143,4 @@ const HistoryModel& model_named(std::string_view name) {
                                right_name(name, names_of(models, &HistoryModel::name))));
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

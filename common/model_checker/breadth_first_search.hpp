@@ -28,7 +28,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 // A state that is somewhere else in memory, and is read once somebody asks.
 class LazyWords {
@@ -338,4 +338,4 @@ class Search {
   std::span<Work> round_;  // the parts of the present round
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 namespace {
 
 std::uint64_t cache_key(std::uint32_t state, std::uint32_t key) {
@@ -13,7 +13,8 @@ std::uint64_t cache_key(std::uint32_t state, std::uint32_t key) {
 
 }  // namespace
 
-std::uint32_t CheckerStates::intern(std::uint32_t property, std::unique_ptr<check::Judge> checker) {
+std::uint32_t CheckerStates::intern(std::uint32_t property,
+                                    std::unique_ptr<properties::Judge> checker) {
   std::string bytes = encoded(property);
   checker->encode_to(bytes);
   const auto [found, is_new] =
@@ -24,7 +25,7 @@ std::uint32_t CheckerStates::intern(std::uint32_t property, std::unique_ptr<chec
 
 CheckerStates::Transition CheckerStates::observe(std::uint32_t state,
                                                  std::span<const Event> events) {
-  std::unique_ptr<check::Judge> checker = states_[state].checker->clone();
+  std::unique_ptr<properties::Judge> checker = states_[state].checker->clone();
   std::uint32_t accepted = 0;
   while (accepted < events.size() && !checker->observe(events[accepted])) ++accepted;
   return {.next = intern(states_[state].property, std::move(checker)), .accepted = accepted};
@@ -47,4 +48,4 @@ std::uint32_t CheckerStates::rename(std::uint32_t state, const Renaming& renamin
   return renamed;
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

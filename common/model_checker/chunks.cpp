@@ -4,7 +4,7 @@
 
 #include <new>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 std::uint32_t* Chunks::take() {
   const std::scoped_lock lock(mutex_);
@@ -19,4 +19,4 @@ std::uint32_t* Chunks::take() {
   return blocks_.back().get() + in_last * size;
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -8,7 +8,7 @@
 #include <mutex>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 // Cut from blocks that the system may give as one large page each: to touch 4 KiB of new memory for
 // the first time costs as much as a hundred steps of a search, and finding it again is quicker,
@@ -33,4 +33,4 @@ class Chunks {
   std::size_t taken_ = 0;
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 std::string Exploration::opening_text() const {
   return fmt::format("{}", fmt::join(opening, "; "));
@@ -34,4 +34,4 @@ std::string Exploration::bounds_text() const {
   return text;
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 // Timers of a type may expire so many times in all. Without `early` only when no message is under
 // way, which is what happens when timeouts are much longer than messages take; with it at any
@@ -57,7 +57,7 @@ struct Exploration {
   std::string_view name;   // elections
   std::string_view title;  // one line: what is tried
   unsigned nodes = 3;
-  sim::MakeCast cast{};
+  simulator::MakeCast cast{};
   std::vector<std::string_view> properties;  // ids of what is judged: `always` only
   std::vector<TimerBound> timers;            // at most 8 types
   FaultBounds faults;
@@ -68,11 +68,11 @@ struct Exploration {
   // names is the same again. That they do is seen in the search: where it is not so, it goes on
   // without. A node must not heed the order in which it lists them all.
   std::vector<NodeId> symmetric{};
-  std::shared_ptr<const sim::Paragraph> source{};  // null: it is made by code
+  std::shared_ptr<const simulator::Paragraph> source{};  // null: it is made by code
 
   // What may happen how often: "2 ElectionTimeout at any moment, 1 crash; 12 steps".
   std::string bounds_text() const;
   std::string opening_text() const;  // its steps, with ; between them
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

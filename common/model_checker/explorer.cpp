@@ -5,20 +5,20 @@
 #include <algorithm>
 #include <utility>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 Explorer::Explorer(const Exploration& exploration, const Implementation& implementation,
-                   const std::vector<check::Property>& properties, const Reductions& reduces)
+                   const std::vector<properties::Property>& properties, const Reductions& reduces)
     : exploration_(exploration), reduces_(reduces) {
   for (auto& one : exploration.cast(implementation, exploration.nodes)) {
     seats_.push_back({one.id, std::move(one.factory)});
   }
   DSYS_ASSERT(seats_.size() <= seats_most && exploration.timers.size() <= timers_most);
   Judges judges;
-  for (const check::Property& one : properties) {
-    DSYS_ASSERT(one.text.kind == check::PropertyKind::always);
-    judges.push_back(std::make_unique<check::Judge>(one));
-    DSYS_ASSERT(judges.back()->clone() != nullptr);  // it must say check::Searched::yes
+  for (const properties::Property& one : properties) {
+    DSYS_ASSERT(one.text.kind == properties::PropertyKind::always);
+    judges.push_back(std::make_unique<properties::Judge>(one));
+    DSYS_ASSERT(judges.back()->clone() != nullptr);  // it must say properties::Searched::yes
   }
   if (reduces_.names) take_symmetric(judges);
   observation_of({});  // number 0: nothing was seen
@@ -47,4 +47,4 @@ SearchOutcome Explorer::run(const SearchLimits& limits,
   return search(bounded, progress);
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

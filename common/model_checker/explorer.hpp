@@ -7,14 +7,14 @@
 //   the properties' state, the faults so far, each node's state, the messages under way in order.
 #pragma once
 
-#include "common/properties/property.hpp"
-#include "common/model_checker/exploration.hpp"
+#include "common/model_checker/breadth_first_search.hpp"
 #include "common/model_checker/checker_states.hpp"
+#include "common/model_checker/exploration.hpp"
 #include "common/model_checker/flat_table.hpp"
 #include "common/model_checker/node_state.hpp"
-#include "common/model_checker/breadth_first_search.hpp"
-#include "common/model_checker/steps.hpp"
 #include "common/model_checker/path_observer.hpp"
+#include "common/model_checker/steps.hpp"
+#include "common/properties/property.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -28,12 +28,12 @@
 #include <unordered_map>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 class Explorer {
  public:
   Explorer(const Exploration& exploration, const Implementation& implementation,
-           const std::vector<check::Property>& properties, const Reductions& reduces = {});
+           const std::vector<properties::Property>& properties, const Reductions& reduces = {});
   Explorer(const Explorer&) = delete;
   Explorer& operator=(const Explorer&) = delete;
   ~Explorer() = default;
@@ -102,7 +102,7 @@ class Explorer {
     std::uint32_t letter = UINT32_MAX;
     std::uint32_t output = UINT32_MAX;
   };
-  using Judges = std::vector<std::unique_ptr<check::Judge>>;
+  using Judges = std::vector<std::unique_ptr<properties::Judge>>;
   using Monitor = std::vector<std::uint32_t>;  // for each property, a number in checker_states_
   struct ArmedAlarm {
     std::uint32_t alarm = 0;
@@ -349,4 +349,4 @@ class Explorer {
   std::unordered_map<std::string, std::uint32_t> together_numbers_;
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 // What stands before a mark, and behind it.
 inline std::pair<std::string_view, std::string_view> cut(std::string_view text,
@@ -275,4 +275,4 @@ StimulusKind Explorer::stimulus_kind(StepKind kind) {
   }
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

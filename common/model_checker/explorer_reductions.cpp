@@ -18,7 +18,7 @@
 #include <span>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 // --- Names ---
 
@@ -223,4 +223,4 @@ std::uint32_t Explorer::judge_together(std::uint32_t monitor, std::uint32_t obse
   return next;
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 // --- Two deliveries to different nodes ---
 //
@@ -193,4 +193,4 @@ void Explorer::expand_alone(const Visit& at, Successors& out) {
   (void)follow_all(*this, at, out);
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 std::uint32_t Explorer::seat_of(NodeId id) const {
   for (std::uint32_t i = 0; i < seats_.size(); ++i) {
@@ -256,4 +256,4 @@ unsigned Explorer::bound_of(std::uint32_t kind) const {
   }
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

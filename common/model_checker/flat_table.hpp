@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 template <typename Value>
 class FlatTable {
@@ -58,4 +58,4 @@ class FlatTable {
   std::size_t count_ = 0;
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -6,7 +6,7 @@
 #include <utility>
 #include <variant>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 namespace {
 
 bool comes_first(const SharedValue& left, const SharedValue& right) {
@@ -170,4 +170,4 @@ Consequence consequence(const Life& life, const Stimulus& stimulus, const NodeFa
   return out;
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -1,5 +1,5 @@
 // What one node is between two events, as a value, and what an event makes of it: the same rules as
-// in sim::World, without time.
+// in simulator::World, without time.
 #pragma once
 
 #include "common/core/any_value.hpp"
@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 struct Letter {  // a message under way
   NodeId from{};
@@ -73,4 +73,4 @@ Consequence consequence(const Life& life, const Stimulus& stimulus, const NodeFa
                         const Strike& strike, Choices& choices, bool notes_wanted,
                         const Tell& tell);
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 struct SearchLimits {
   std::uint64_t states = UINT64_MAX;
@@ -42,4 +42,4 @@ struct SearchOutcome {
   std::size_t bytes = 0;
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

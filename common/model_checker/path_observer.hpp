@@ -6,7 +6,7 @@
 #include <chrono>
 #include <cstdint>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 // By itself it tells nobody. The time of an event is the number of its step, in milliseconds.
 class Telling {
@@ -44,4 +44,4 @@ class ToldUntilHere {
   Telling& telling_;
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 namespace {
 
 constexpr unsigned way_version = 2;
@@ -53,7 +53,7 @@ void save_way(const std::string& file, const SavedWay& way) {
                      {"opening", way.opening.value()},
                      {"implementation", way.implementation},
                      {"steps", steps}};
-  screen::Terminal out("--save", file);
+  terminal::Terminal out("--save", file);
   out.line(json.dump(2));
   out.finish();
 }
@@ -103,4 +103,4 @@ bool has_changed_nodes(const SavedWay& way) {
   return way.problem == "lock" || way.problem == "zklock";
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 struct SavedWay {
   std::string problem;
@@ -28,4 +28,4 @@ std::vector<std::string_view> former_openings_of(const SavedWay& way);
 // Whether the problem's nodes have changed since the first version 1 files were written.
 bool has_changed_nodes(const SavedWay& way);
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

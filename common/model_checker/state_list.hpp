@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 class StateList {
  public:
@@ -55,4 +55,4 @@ class StateList {
   std::size_t used_ = 0;
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

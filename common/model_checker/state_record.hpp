@@ -12,7 +12,7 @@
 #include <span>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 using Words = std::span<const std::uint32_t>;
 
@@ -170,4 +170,4 @@ class StateRecord {
   const std::uint32_t* at_;
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 namespace {
 
 constexpr std::size_t buckets_at_first = 4;
@@ -71,4 +71,4 @@ std::size_t StateStore::bytes() const {
   return sum;
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

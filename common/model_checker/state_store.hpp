@@ -16,7 +16,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 class StateShard {
  public:
@@ -148,4 +148,4 @@ class StateStore {
   std::vector<StateShard> shards_;
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 // One step of a path, for people and files.
 enum class StepKind : std::uint8_t {
@@ -55,4 +55,4 @@ inline std::uint32_t id_of(std::uint32_t label) {
   return label & ((1U << variant_shift) - 1);
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

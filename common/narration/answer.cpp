@@ -12,7 +12,7 @@
 #include <tuple>
 #include <utility>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 constexpr std::array<std::string_view, 3> kinds_of_events{"count", "gap", "span"};
@@ -192,4 +192,4 @@ std::string Answer::text_of_run(std::string_view played) const {
                       : text + " The rest of what was to be watched did not happen in this run.";
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 class Answer {
  public:
@@ -63,4 +63,4 @@ class Answer {
   std::string_view end_;
 };
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 class CausalPast {
@@ -65,7 +65,8 @@ std::vector<trace::Entry> causal_past(std::span<const trace::Entry> entries) {
   return CausalPast(entries).take();
 }
 
-std::string doubled_request(std::span<const trace::Entry> entries, const check::Verdict& verdict) {
+std::string doubled_request(std::span<const trace::Entry> entries,
+                            const properties::Verdict& verdict) {
   if (verdict.text.name != "Linearizability") return {};
   std::map<std::string, Time> delivered;
   std::string told;
@@ -82,4 +83,4 @@ std::string doubled_request(std::span<const trace::Entry> entries, const check::
   return told;
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 // Events that could have caused the last one: those before it at its node, and, for what was
 // delivered there, those before the sending at the sender; and so on. Faults always count. Of the
@@ -17,6 +17,7 @@ std::vector<trace::Entry> causal_past(std::span<const trace::Entry> entries);
 
 // A request that is carried out twice breaks linearizability long before anybody sees it. So this
 // tells of the last one that came twice from a client whom such a verdict names. Else it is empty.
-std::string doubled_request(std::span<const trace::Entry> entries, const check::Verdict& verdict);
+std::string doubled_request(std::span<const trace::Entry> entries,
+                            const properties::Verdict& verdict);
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

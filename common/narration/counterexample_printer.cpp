@@ -18,7 +18,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 // Of the reference's way, this many lines are shown after the two part.
@@ -30,12 +30,12 @@ bool is_shown(const trace::Entry& entry) {
   return trace::belongs_to(trace::Detail::messages, entry.kind) || entry.kind == EventKind::timer;
 }
 
-void print_entry(const trace::Entry& entry, screen::Terminal& terminal) {
+void print_entry(const trace::Entry& entry, terminal::Terminal& terminal) {
   const bool is_fault = entry.kind == EventKind::fault;
   const auto step = entry.time / 1ms;
   terminal.labelled(
       fmt::format("{:>6}  {}", step, with_node_colours(trace::place_of(entry), terminal)),
-      terminal.styled(is_fault ? screen::Style::fault : screen::Style::plain,
+      terminal.styled(is_fault ? terminal::Style::fault : terminal::Style::plain,
                       trace::content_of(entry)));
 }
 
@@ -61,42 +61,46 @@ std::string words_of_step(const std::string& text) {
   return words;
 }
 
-const search::Exploration& exploration_named(const problem::Problem& problem,
-                                             std::string_view word) {
-  if (const search::Exploration* const found = find_exploration(problem, word)) return *found;
+const model_checker::Exploration& exploration_named(const problem::Problem& problem,
+                                                    std::string_view word) {
+  if (const model_checker::Exploration* const found = find_exploration(problem, word))
+    return *found;
   if (problem.explorations.empty()) {
     throw UsageError(
         fmt::format("--explore {}: {} has no explorations; its scenarios are checked "
                     "by seeds",
                     in_quotes(word), problem.name));
   }
-  std::vector<std::string_view> names = names_of(problem.explorations, &search::Exploration::name);
+  std::vector<std::string_view> names =
+      names_of(problem.explorations, &model_checker::Exploration::name);
   names.insert(names.begin(), "all");
   throw UsageError(fmt::format("--explore {}: {} has no such exploration; {}", in_quotes(word),
                                problem.name, right_name(word, names)));
 }
 
-problem::Explored explored(const problem::Problem& problem, const search::Exploration& exploration,
+problem::Explored explored(const problem::Problem& problem,
+                           const model_checker::Exploration& exploration,
                            const problem::ImplementationChoice& choice,
-                           const search::SearchLimits& limits,
-                           const search::Reductions& reductions) {
-  screen::ProgressBar bar(std::string(exploration.name));
+                           const model_checker::SearchLimits& limits,
+                           const model_checker::Reductions& reductions) {
+  terminal::ProgressBar bar(std::string(exploration.name));
   problem::ExploreRequest request{
       .exploration = std::string(exploration.name), .limits = limits, .reductions = reductions};
   choice.play_in(request);
-  request.progress = [&](const search::SearchCounts& counts) {
+  request.progress = [&](const model_checker::SearchCounts& counts) {
     bar.say(fmt::format("{} states, {} transitions, {} steps deep", counts.states,
                         counts.transitions, counts.depth));
   };
   return problem.explore(request);
 }
 
-void print_exploration(const search::Exploration& exploration, screen::Terminal& terminal) {
+void print_exploration(const model_checker::Exploration& exploration,
+                       terminal::Terminal& terminal) {
   print_exploration(exploration, exploration.bounds_text(), terminal);
 }
 
-void print_exploration(const search::Exploration& exploration, std::string_view bounds,
-                       screen::Terminal& terminal) {
+void print_exploration(const model_checker::Exploration& exploration, std::string_view bounds,
+                       terminal::Terminal& terminal) {
   terminal.paragraph(fmt::format("Search {}: {}.", exploration.name, exploration.title));
   terminal.paragraph(fmt::format("{}; {}.", counted(exploration.nodes, "node"), bounds));
   if (!exploration.opening.empty()) {
@@ -104,7 +108,7 @@ void print_exploration(const search::Exploration& exploration, std::string_view 
   }
 }
 
-void print_way(const problem::Path& path, screen::Terminal& terminal) {
+void print_way(const problem::Path& path, terminal::Terminal& terminal) {
   const Time last = path.entries.empty() ? Time{} : path.entries.back().time;
   for (const trace::Entry& entry : path.entries) {
     // What the last step sends is often what breaks.
@@ -113,11 +117,11 @@ void print_way(const problem::Path& path, screen::Terminal& terminal) {
   }
 }
 
-std::string at_step(const check::Verdict& verdict) {
+std::string at_step(const properties::Verdict& verdict) {
   return fmt::format("at step {}", verdict.time / 1ms);
 }
 
-void print_end_of_way(const problem::Path& path, screen::Terminal& terminal) {
+void print_end_of_way(const problem::Path& path, terminal::Terminal& terminal) {
   if (path.broken) print_broken(*path.broken, at_step(*path.broken), terminal);
   if (path.failure) print_failure(*path.failure, terminal);
 }
@@ -137,7 +141,7 @@ bool tells_or_stores(const trace::Entry& entry) {
 
 // Of one step, from where it tells something on; so many lines at most.
 void print_step(EntryList::const_iterator begin, EntryList::const_iterator end,
-                std::size_t lines_max, screen::Terminal& terminal) {
+                std::size_t lines_max, terminal::Terminal& terminal) {
   std::size_t lines = 0;
   for (auto entry = begin; entry != end && entry->time == begin->time; ++entry) {
     if (tells_or_stores(*entry) && ++lines <= lines_max) print_entry(*entry, terminal);
@@ -147,7 +151,7 @@ void print_step(EntryList::const_iterator begin, EntryList::const_iterator end,
 // From where it parts from the flaw to its end, which is what counts: if it is long, it is
 // shortened before that.
 void print_rest_of_way(EntryList::const_iterator begin, EntryList::const_iterator end,
-                       screen::Terminal& terminal) {
+                       terminal::Terminal& terminal) {
   std::vector<const trace::Entry*> told;
   for (auto entry = begin; entry != end; ++entry) {
     const bool is_parting = entry->time == begin->time;
@@ -158,8 +162,8 @@ void print_rest_of_way(EntryList::const_iterator begin, EntryList::const_iterato
   const std::size_t head = cut == 0 ? told.size() : reference_way_lines_max / 2;
   for (std::size_t i = 0; i < told.size(); ++i) {
     if (i == head) {
-      terminal.line(
-          terminal.styled(screen::Style::faint, fmt::format("        ... {} more lines ...", cut)));
+      terminal.line(terminal.styled(terminal::Style::faint,
+                                    fmt::format("        ... {} more lines ...", cut)));
     }
     if (i < head || i >= head + cut) print_entry(*told[i], terminal);
   }
@@ -167,7 +171,7 @@ void print_rest_of_way(EntryList::const_iterator begin, EntryList::const_iterato
 
 // Where a flaw and the reference part, and what the flaw does there.
 void print_parting(EntryList::const_iterator reference, EntryList::const_iterator flawed,
-                   EntryList::const_iterator flawed_end, screen::Terminal& terminal) {
+                   EntryList::const_iterator flawed_end, terminal::Terminal& terminal) {
   const auto step = reference->time / 1ms;
   const std::string where = step == 0 ? std::string("The two differ in the opening already")
                                       : fmt::format("The two are the same up to step {}", step);
@@ -184,14 +188,15 @@ void print_parting(EntryList::const_iterator reference, EntryList::const_iterato
 
 }  // namespace
 
-void print_reference_way(const problem::Problem& problem, const search::Exploration& exploration,
-                         const problem::Path& flawed, screen::Terminal& terminal) {
+void print_reference_way(const problem::Problem& problem,
+                         const model_checker::Exploration& exploration, const problem::Path& flawed,
+                         terminal::Terminal& terminal) {
   const problem::Path path = problem.retrace(
       {.exploration = std::string(exploration.name), .leaves_out = true}, flawed.steps);
   const auto [own, other] = std::mismatch(path.entries.begin(), path.entries.end(),
                                           flawed.entries.begin(), flawed.entries.end());
   terminal.line();
-  terminal.line(terminal.styled(screen::Style::strong, "The reference, the same way"));
+  terminal.line(terminal.styled(terminal::Style::strong, "The reference, the same way"));
   if (own != path.entries.end()) {
     print_parting(own, other, flawed.entries.end(), terminal);
   }
@@ -208,9 +213,9 @@ void print_reference_way(const problem::Problem& problem, const search::Explorat
                   path.broken ? path.broken->text.id : "no guarantee"));
 }
 
-Json exploration_members(const search::Exploration& exploration,
+Json exploration_members(const model_checker::Exploration& exploration,
                          const problem::Explored& explored) {
-  const search::SearchOutcome& outcome = explored.outcome;
+  const model_checker::SearchOutcome& outcome = explored.outcome;
   constexpr std::array<std::string_view, 7> ends{"complete", "violation", "states", "transitions",
                                                  "calls",    "memory",    "depth"};
   const std::string_view end = explored.failure ? "not_searched"
@@ -233,4 +238,4 @@ Json exploration_members(const search::Exploration& exploration,
           {"steps", Json::array_of(explored.path.steps, Json::raw)}};
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

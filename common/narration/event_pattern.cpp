@@ -1,10 +1,10 @@
 #include "common/narration/event_pattern.hpp"
 
-#include "common/formats/json_view.hpp"
 #include "common/core/error.hpp"
-#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json_view.hpp"
+#include "common/formats/statements.hpp"
 #include "common/simulator/script.hpp"
 
 #include <fmt/format.h>
@@ -14,7 +14,7 @@
 #include <charconv>
 #include <cstddef>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 struct Deed {
@@ -48,7 +48,7 @@ bool is_node_word(std::string_view word) {
 
 bool names_node(std::string_view word, NodeId node) {
   if (word.size() == 2 && word[1] == '*') return word[0] == node_letter(node);
-  return sim::is_named_by(word, node);
+  return simulator::is_named_by(word, node);
 }
 
 // --- Fields ---
@@ -215,7 +215,7 @@ bool Pattern::means(const trace::Entry& entry) const {
 
 bool Pattern::may_mean(const Event& event) const {
   return event.kind == kind_ && names_node(node_, event.node) &&
-         (type_ == nullptr || sim::content_of(event)->type_name() == type_->name);
+         (type_ == nullptr || simulator::content_of(event)->type_name() == type_->name);
 }
 
 std::vector<Pattern> patterns_in(std::string_view text, const ProtocolTypes& protocol) {
@@ -237,4 +237,4 @@ std::optional<long long> amount_of(std::string_view value) {
   return time ? std::optional<long long>(time->count()) : std::nullopt;
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 class Pattern {
  public:
@@ -54,4 +54,4 @@ bool any_means(const std::vector<Pattern>& patterns, const trace::Entry& entry);
 // What a value counts as where it is compared or added: a whole number, or a time in nanoseconds.
 std::optional<long long> amount_of(std::string_view value);
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

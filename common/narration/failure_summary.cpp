@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 // Of several that broke, which one the smaller run still breaks.
@@ -28,15 +28,15 @@ std::string told_shrunk(const problem::Problem& problem, const Breakdown& breakd
 
 }  // namespace
 
-Breakdown breakdown_of(const sim::Scenario& scenario, const check::RunOptions& run,
-                       const check::RunResult& result) {
+Breakdown breakdown_of(const simulator::Scenario& scenario, const properties::RunOptions& run,
+                       const properties::RunResult& result) {
   Breakdown breakdown{.scenario = &scenario,
                       .run = run,
                       .broken = {},
                       .failure = result.failure,
                       .is_storm = result.ending.exhausted};
   std::copy_if(result.verdicts.begin(), result.verdicts.end(), std::back_inserter(breakdown.broken),
-               [](const check::Verdict& one) { return one.is_broken(); });
+               [](const properties::Verdict& one) { return one.is_broken(); });
   return breakdown;
 }
 
@@ -52,10 +52,10 @@ void shrink(Breakdown& breakdown, const problem::Problem& problem,
 }
 
 void print_breakdown(const problem::Problem& problem, const Breakdown& breakdown,
-                     const std::string& implementation, screen::Terminal& terminal) {
+                     const std::string& implementation, terminal::Terminal& terminal) {
   if (breakdown.is_storm) print_storm(terminal);
   if (breakdown.failure) print_failure(*breakdown.failure, terminal);
-  for (const check::Verdict& one : breakdown.broken) print_broken(one, terminal);
+  for (const properties::Verdict& one : breakdown.broken) print_broken(one, terminal);
   RunSpec again{.scenario = std::string(breakdown.scenario->name),
                 .implementation = implementation,
                 .run = breakdown.run};
@@ -76,12 +76,13 @@ Json breakdown_members(const problem::Problem& problem, const std::optional<Brea
                                  breakdown->shrunk)}};
 }
 
-std::string_view first_broken(const std::vector<check::Verdict>& broken) {
-  const auto first = std::min_element(broken.begin(), broken.end(),
-                                      [](const check::Verdict& left, const check::Verdict& right) {
-                                        return left.event - 1 < right.event - 1;  // 0 is the end
-                                      });
+std::string_view first_broken(const std::vector<properties::Verdict>& broken) {
+  const auto first =
+      std::min_element(broken.begin(), broken.end(),
+                       [](const properties::Verdict& left, const properties::Verdict& right) {
+                         return left.event - 1 < right.event - 1;  // 0 is the end
+                       });
   return first->text.id;
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -12,23 +12,23 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 struct Breakdown {
-  const sim::Scenario* scenario = nullptr;
-  check::RunOptions run;
-  std::vector<check::Verdict> broken;
-  std::optional<check::RunFailure> failure;
+  const simulator::Scenario* scenario = nullptr;
+  properties::RunOptions run;
+  std::vector<properties::Verdict> broken;
+  std::optional<properties::RunFailure> failure;
   bool is_storm = false;  // it would not have ended by itself
   std::optional<ShrunkRun> shrunk{};
 };
 
 // Of a run that is not fine.
-Breakdown breakdown_of(const sim::Scenario& scenario, const check::RunOptions& run,
-                       const check::RunResult& result);
+Breakdown breakdown_of(const simulator::Scenario& scenario, const properties::RunOptions& run,
+                       const properties::RunResult& result);
 
 // The ID of the property that was violated first. A violation at the end of the run counts as last.
-std::string_view first_broken(const std::vector<check::Verdict>& broken);
+std::string_view first_broken(const std::vector<properties::Verdict>& broken);
 
 // Looks for a smaller run that breaks what broke first.
 void shrink(Breakdown& breakdown, const problem::Problem& problem,
@@ -36,10 +36,10 @@ void shrink(Breakdown& breakdown, const problem::Problem& problem,
 
 // What broke, and the command that shows it.
 void print_breakdown(const problem::Problem& problem, const Breakdown& breakdown,
-                     const std::string& implementation, screen::Terminal& terminal);
+                     const std::string& implementation, terminal::Terminal& terminal);
 
 // An object with "violations", "failure", and "shrunk", which are empty or null if the run passed.
 Json breakdown_members(const problem::Problem& problem, const std::optional<Breakdown>& breakdown,
                        const std::string& implementation);
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -19,14 +19,14 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 // When a run broke: the event, with what showed only at its end last.
-std::uint64_t event_of_break(const check::RunResult& result) {
+std::uint64_t event_of_break(const properties::RunResult& result) {
   if (result.failure) return result.failure->event;
   std::uint64_t first = UINT64_MAX;
-  for (const check::Verdict& one : result.verdicts) {
+  for (const properties::Verdict& one : result.verdicts) {
     if (one.is_broken()) first = std::min(first, one.event - 1);  // 0 is the end
   }
   return first;
@@ -34,31 +34,32 @@ std::uint64_t event_of_break(const check::RunResult& result) {
 
 class Trying {
  public:
-  Trying(const problem::Problem& problem, const sim::Scenario& scenario,
+  Trying(const problem::Problem& problem, const simulator::Scenario& scenario,
          const problem::ImplementationChoice& choice, const FaultSweepOptions& options)
       : problem_(problem), scenario_(scenario), choice_(choice), options_(options) {
     tried_.scenario = &scenario;
   }
 
   EveryFault all() {
-    check::RunOptions first = options_.run;
+    properties::RunOptions first = options_.run;
     first.finds_places = true;
-    const check::RunResult whole = problem_.run(request_of(first)).result;
+    const properties::RunResult whole = problem_.run(request_of(first)).result;
     first.finds_places = false;
     tried_.places = whole.places.size();
     note(0, first, whole);
-    const std::vector<check::Misfortune> misfortunes =
-        check::misfortunes(whole.places, check::all_mishaps(), problem_.patience);
+    const std::vector<fault_injection::Misfortune> misfortunes = fault_injection::misfortunes(
+        whole.places, fault_injection::all_mishaps(), problem_.patience);
     std::vector<std::string> fates(misfortunes.size());
     std::size_t done = 0;
     parallel_for(0, misfortunes.size(), options_.jobs, [&](std::size_t i) {
-      check::RunOptions again = first;
+      properties::RunOptions again = first;
       again.faults.insert(again.faults.end(), misfortunes[i].faults.begin(),
                           misfortunes[i].faults.end());
       problem::RunRequest request = request_of(again);
-      request.measures = misfortunes[i].mishap == check::Mishap::power_loss;  // its end is told
+      request.measures =
+          misfortunes[i].mishap == fault_injection::Mishap::power_loss;  // its end is told
       const problem::Recording recording = problem_.run(request);
-      const check::RunResult& result = recording.result;
+      const properties::RunResult& result = recording.result;
       const std::scoped_lock lock(mutex_);
       const bool is_broken = !recording.fate.empty() && !result.is_fine();
       fates[i] = is_broken ? "something is violated" : recording.fate;
@@ -83,7 +84,7 @@ class Trying {
     if (is_new) row->ends.push_back(end);
   }
 
-  problem::RunRequest request_of(const check::RunOptions& run_options) const {
+  problem::RunRequest request_of(const properties::RunOptions& run_options) const {
     problem::RunRequest request{.scenario = std::string(scenario_.name),
                                 .properties = judged_in(problem_, scenario_),
                                 .options = run_options};
@@ -91,8 +92,8 @@ class Trying {
     return request;
   }
 
-  void note(std::size_t number, const check::RunOptions& run_options,
-            const check::RunResult& result) {
+  void note(std::size_t number, const properties::RunOptions& run_options,
+            const properties::RunResult& result) {
     ++tried_.runs;
     tried_.events += result.events;
     if (result.is_fine()) return;
@@ -104,7 +105,7 @@ class Trying {
   }
 
   const problem::Problem& problem_;
-  const sim::Scenario& scenario_;
+  const simulator::Scenario& scenario_;
   const problem::ImplementationChoice& choice_;
   const FaultSweepOptions& options_;
   std::mutex mutex_;
@@ -124,17 +125,18 @@ std::string breaking_mishaps(const EveryFault& tried) {
 
 }  // namespace
 
-EveryFault try_every_fault(const problem::Problem& problem, const sim::Scenario& scenario,
+EveryFault try_every_fault(const problem::Problem& problem, const simulator::Scenario& scenario,
                            const problem::ImplementationChoice& choice,
                            const FaultSweepOptions& options) {
   return Trying(problem, scenario, choice, options).all();
 }
 
-void print_moments(const EveryFault& tried, screen::Terminal& terminal) {
+void print_moments(const EveryFault& tried, terminal::Terminal& terminal) {
   if (tried.moments.empty()) return;
   terminal.line();
-  terminal.line(terminal.styled(
-      screen::Style::strong, fmt::format("  {:<32} {}", "power fails right after", "in the end")));
+  terminal.line(
+      terminal.styled(terminal::Style::strong,
+                      fmt::format("  {:<32} {}", "power fails right after", "in the end")));
   for (const CrashPoint& one : tried.moments) {
     terminal.labelled(fmt::format("  {:<32} ", one.after),
                       fmt::format("{}", fmt::join(one.ends, "; or ")));
@@ -142,12 +144,13 @@ void print_moments(const EveryFault& tried, screen::Terminal& terminal) {
 }
 
 void print_every_fault(const problem::Problem& problem, const EveryFault& tried,
-                       const std::string& implementation, screen::Terminal& terminal) {
+                       const std::string& implementation, terminal::Terminal& terminal) {
   const bool fine = tried.broken_runs == 0;
-  terminal.line(fmt::format(
-      "  {} {:<9} {:<17} {:>5} places {:>6} runs {:>10} events",
-      terminal.styled(fine ? screen::Style::good : screen::Style::bad, fine ? "holds " : "BROKEN"),
-      tried.scenario->id, tried.scenario->name, tried.places, tried.runs, tried.events));
+  terminal.line(fmt::format("  {} {:<9} {:<17} {:>5} places {:>6} runs {:>10} events",
+                            terminal.styled(fine ? terminal::Style::good : terminal::Style::bad,
+                                            fine ? "holds " : "BROKEN"),
+                            tried.scenario->id, tried.scenario->name, tried.places, tried.runs,
+                            tried.events));
   if (fine) return;
   terminal.paragraph(fmt::format("in {} of {} runs ({}); the one that shows it first:",
                                  tried.broken_runs, tried.runs, breaking_mishaps(tried)),
@@ -175,4 +178,4 @@ Json every_fault_json(const problem::Problem& problem, const EveryFault& tried,
   return json;
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 // What becomes of a run when power fails right after such a moment.
 struct CrashPoint {
@@ -25,31 +25,31 @@ struct CrashPoint {
 };
 
 struct EveryFault {
-  const sim::Scenario* scenario = nullptr;
+  const simulator::Scenario* scenario = nullptr;
   std::size_t places = 0;  // where a fault could matter
   std::uint64_t runs = 0;  // the first one, without a fault of ours, included
   std::uint64_t events = 0;
   std::uint64_t broken_runs = 0;
-  std::map<check::Mishap, std::uint64_t> broken_by;  // of those with a fault of ours
-  std::optional<Breakdown> first;                    // the one that breaks earliest
-  std::vector<CrashPoint> moments;                   // in their order, if the problem can tell
+  std::map<fault_injection::Mishap, std::uint64_t> broken_by;  // of those with a fault of ours
+  std::optional<Breakdown> first;                              // the one that breaks earliest
+  std::vector<CrashPoint> moments;  // in their order, if the problem can tell
 };
 
 struct FaultSweepOptions {
-  check::RunOptions run{};
+  properties::RunOptions run{};
   unsigned jobs = 1;
   std::function<void(std::size_t done, std::size_t of)> progress{};  // never called concurrently
 };
 
-EveryFault try_every_fault(const problem::Problem& problem, const sim::Scenario& scenario,
+EveryFault try_every_fault(const problem::Problem& problem, const simulator::Scenario& scenario,
                            const problem::ImplementationChoice& choice,
                            const FaultSweepOptions& options);
 
 // A row for each moment.
-void print_moments(const EveryFault& tried, screen::Terminal& terminal);
+void print_moments(const EveryFault& tried, terminal::Terminal& terminal);
 
 void print_every_fault(const problem::Problem& problem, const EveryFault& tried,
-                       const std::string& implementation, screen::Terminal& terminal);
+                       const std::string& implementation, terminal::Terminal& terminal);
 
 // {"name":"election","id":"RF-SC2","places":63,"runs":212,"events":12345,"broken_runs":0,
 //  "broken_by":{"lost":0,...},"moments":[{"after":"n1 sends Vote","ends":["committed"]}],
@@ -57,4 +57,4 @@ void print_every_fault(const problem::Problem& problem, const EveryFault& tried,
 Json every_fault_json(const problem::Problem& problem, const EveryFault& tried,
                       const std::string& implementation);
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

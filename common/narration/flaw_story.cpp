@@ -1,9 +1,9 @@
 #include "common/narration/flaw_story.hpp"
 
-#include "common/problem/scenario_text.hpp"
 #include "common/narration/answer.hpp"
 #include "common/narration/stories_file.hpp"
 #include "common/narration/watch.hpp"
+#include "common/problem/scenario_text.hpp"
 
 #include <fmt/format.h>
 
@@ -13,7 +13,7 @@
 #include <string_view>
 #include <utility>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 using Entries = std::span<const trace::Entry>;
@@ -30,12 +30,12 @@ void play_search(const problem::Problem& problem, const Plot& plot, unsigned job
   problem::Path reference = problem.retrace({.exploration = name, .leaves_out = true}, way.steps);
   story.entries = way.entries;
   story.reference_entries = std::move(reference.entries);
-  story.verdict = way.broken.value_or(check::Verdict{});
+  story.verdict = way.broken.value_or(properties::Verdict{});
   story.reference_holds = !reference.broken && !reference.failure;
 }
 
 void play_scenario(problem::Problem problem, const Book& book, const Plot& plot, FlawStory& story) {
-  const check::Exposure& first = plot.flaw->exposures.front();
+  const properties::Exposure& first = plot.flaw->exposures.front();
   problem.scenarios.insert(problem.scenarios.begin(), book.scenarios.begin(), book.scenarios.end());
   plot.head.blamed_for([&] {
     story.scenario =
@@ -145,7 +145,7 @@ std::string Step::text() const {
   return repeats == 0 ? note.fields : fmt::format("{} ({} times)", note.fields, repeats + 1);
 }
 
-std::optional<FlawStory> story_of(const problem::Problem& problem, const check::Flaw& flaw,
+std::optional<FlawStory> story_of(const problem::Problem& problem, const properties::Flaw& flaw,
                                   unsigned jobs) {
   const Book book = book_of(problem);
   const auto plot = std::find_if(book.plots.begin(), book.plots.end(),
@@ -167,8 +167,8 @@ std::optional<FlawStory> story_of(const problem::Problem& problem, const check::
 }
 
 void check_stories(const problem::Problem& problem) {
-  for (const sim::Scenario& one : book_of(problem).scenarios) check_written(problem, one);
-  for (const sim::Scenario& one : problem.scenarios) (void)Watch(problem, one);
+  for (const simulator::Scenario& one : book_of(problem).scenarios) check_written(problem, one);
+  for (const simulator::Scenario& one : problem.scenarios) (void)Watch(problem, one);
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

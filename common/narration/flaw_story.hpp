@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 struct Step {
   trace::Entry note;        // or a fault; with the number, time and node of its event
@@ -22,15 +22,15 @@ struct Step {
 
 struct FlawStory {
   // Where it plays: one of the two.
-  std::optional<sim::Scenario> scenario;
-  const search::Exploration* search = nullptr;  // the time of an entry is its step, in ms
+  std::optional<simulator::Scenario> scenario;
+  const model_checker::Exploration* search = nullptr;  // the time of an entry is its step, in ms
   std::uint64_t seed = 1;
   problem::Explored explored;  // what the search has found
 
   // Whole runs; `reference` under the same schedule, or as far as it can go the same way.
   std::vector<trace::Entry> entries;
   std::vector<trace::Entry> reference_entries;
-  check::Verdict verdict;
+  properties::Verdict verdict;
   bool reference_holds = false;
 
   std::string before;  // may be empty, as may `after`
@@ -43,10 +43,10 @@ struct FlawStory {
 
 // None if stories.txt does not tell of the flaw. Throws UsageError if what it tells does not
 // happen.
-std::optional<FlawStory> story_of(const problem::Problem& problem, const check::Flaw& flaw,
+std::optional<FlawStory> story_of(const problem::Problem& problem, const properties::Flaw& flaw,
                                   unsigned jobs = 1);
 
 // Throws UsageError that names a wrong line of stories.txt, or a wrong `tell` or `answer`.
 void check_stories(const problem::Problem& problem);
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

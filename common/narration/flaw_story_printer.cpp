@@ -18,10 +18,10 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
-void print_told_steps(const story::FlawStory& told, screen::Terminal& terminal) {
+void print_told_steps(const narration::FlawStory& told, terminal::Terminal& terminal) {
   for (std::size_t i = 0; i < told.steps.size(); ++i) {
     const trace::Entry& note = told.steps[i].note;
     const bool is_fault = note.kind == EventKind::fault;
@@ -30,15 +30,16 @@ void print_told_steps(const story::FlawStory& told, screen::Terminal& terminal) 
     const std::string when = told.search != nullptr ? fmt::format("{:>3}", i + 1)
                                                     : fmt::format("{:>5}ms", note.time / 1ms);
     const std::string label =
-        fmt::format("{}{}  {} ", is_mistake ? terminal.styled(screen::Style::bad, ">>") : "  ",
+        fmt::format("{}{}  {} ", is_mistake ? terminal.styled(terminal::Style::bad, ">>") : "  ",
                     when, name_column(note, terminal));
-    const screen::Style style = is_mistake ? screen::Style::strong
-                                : is_fault ? screen::Style::fault
-                                           : screen::Style::plain;
+    const terminal::Style style = is_mistake ? terminal::Style::strong
+                                  : is_fault ? terminal::Style::fault
+                                             : terminal::Style::plain;
     terminal.labelled(label, terminal.styled(style, told.steps[i].text()));
     if (!is_mistake) continue;
-    terminal.labelled(terminal.styled(screen::Style::bad, ">>") + std::string(when.size() + 6, ' '),
-                      terminal.styled(screen::Style::bad, "The mistake: ") + told.wrong);
+    terminal.labelled(
+        terminal.styled(terminal::Style::bad, ">>") + std::string(when.size() + 6, ' '),
+        terminal.styled(terminal::Style::bad, "The mistake: ") + told.wrong);
   }
 }
 
@@ -57,9 +58,10 @@ std::optional<Arrow> arrow_of(const trace::Entry& note, std::span<const trace::E
 }
 
 // False if there are no lanes on this screen.
-bool print_told_lanes(const story::FlawStory& told, LaneChoice choice, screen::Terminal& terminal) {
+bool print_told_lanes(const narration::FlawStory& told, LaneChoice choice,
+                      terminal::Terminal& terminal) {
   std::vector<Beat> beats;
-  for (const story::Step& step : told.steps) {
+  for (const narration::Step& step : told.steps) {
     beats.push_back({step.note, arrow_of(step.note, told.entries)});
     beats.back().entry.fields = step.text();
   }
@@ -77,36 +79,38 @@ bool print_told_lanes(const story::FlawStory& told, LaneChoice choice, screen::T
                                  ? std::to_string(i + 1)
                                  : fmt::format("{}ms", beats[i].entry.time / 1ms);
     const std::string_view mark = i == told.mistake ? ">" : " ";
-    lanes->print(beats[i], fmt::format("{}{:>{}}", terminal.styled(screen::Style::bad, mark), when,
-                                       Lanes::when_width - 1));
+    lanes->print(beats[i], fmt::format("{}{:>{}}", terminal.styled(terminal::Style::bad, mark),
+                                       when, Lanes::when_width - 1));
     if (i == told.mistake)
-      lanes->print_more(terminal.styled(screen::Style::bad, "The mistake: ") + told.wrong);
+      lanes->print_more(terminal.styled(terminal::Style::bad, "The mistake: ") + told.wrong);
   }
   return true;
 }
 
 }  // namespace
 
-void print_flaw_story(const problem::Problem& problem, const check::Flaw& flaw,
-                      const story::FlawStory& told, LaneChoice lanes, screen::Terminal& terminal) {
-  terminal.line(terminal.styled(screen::Style::strong, flaw.id));
+void print_flaw_story(const problem::Problem& problem, const properties::Flaw& flaw,
+                      const narration::FlawStory& told, LaneChoice lanes,
+                      terminal::Terminal& terminal) {
+  terminal.line(terminal.styled(terminal::Style::strong, flaw.id));
   terminal.paragraph(flaw.story);
   terminal.line();
   if (!told.before.empty()) terminal.paragraph(told.before);
   if (!print_told_lanes(told, lanes, terminal)) print_told_steps(told, terminal);
   if (!told.after.empty()) terminal.paragraph(told.after);
   terminal.line();
-  const check::Verdict& verdict = told.verdict;
+  const properties::Verdict& verdict = told.verdict;
   if (verdict.is_broken()) print_broken(verdict, "", terminal);
   terminal.line();
-  terminal.paragraph(terminal.styled(screen::Style::good, "The reference") + " " + told.reference);
+  terminal.paragraph(terminal.styled(terminal::Style::good, "The reference") + " " +
+                     told.reference);
   print_command("Every message: ",
                 fmt::format("dsys {} break {} --trace messages", problem.name, flaw.name()),
                 terminal);
 }
 
-Json flaw_story_json(const story::FlawStory& told) {
-  const auto step_json = [](const story::Step& step) {
+Json flaw_story_json(const narration::FlawStory& told) {
+  const auto step_json = [](const narration::Step& step) {
     const trace::Entry& note = step.note;
     return Json{{"event", note.number},
                 {"time_ns", note.time.count()},
@@ -128,4 +132,4 @@ Json flaw_story_json(const story::FlawStory& told) {
           {"reference_holds", told.reference_holds}};
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

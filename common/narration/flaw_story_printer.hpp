@@ -7,13 +7,14 @@
 #include "common/problem/problem.hpp"
 #include "common/terminal/terminal.hpp"
 
-namespace dsys::story {
+namespace dsys::narration {
 
 // From what the flaw is, to what the reference does in its place.
-void print_flaw_story(const problem::Problem& problem, const check::Flaw& flaw,
-                      const story::FlawStory& told, LaneChoice lanes, screen::Terminal& terminal);
+void print_flaw_story(const problem::Problem& problem, const properties::Flaw& flaw,
+                      const narration::FlawStory& told, LaneChoice lanes,
+                      terminal::Terminal& terminal);
 
 // "told" in the document of `break`: see apps/dsys/README.md.
-Json flaw_story_json(const story::FlawStory& told);
+Json flaw_story_json(const narration::FlawStory& told);
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

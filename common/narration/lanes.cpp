@@ -22,7 +22,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 // In columns. A row is the time, the lanes, a name and a text.
@@ -45,7 +45,7 @@ struct LaneSigns {
   std::string_view cross;
 };
 
-LaneSigns lane_signs(const screen::Terminal& terminal) {
+LaneSigns lane_signs(const terminal::Terminal& terminal) {
   if (terminal.unicode()) return {"│", "┊", "─", "▶", "◀", "○", "●", "✗"};
   return {"|", ":", "-", ">", "<", "o", "*", "x"};
 }
@@ -93,11 +93,11 @@ bool has_row(EventKind kind) {
          kind != EventKind::restart;
 }
 
-std::string lane_text(const trace::Entry& entry, const screen::Terminal& terminal) {
+std::string lane_text(const trace::Entry& entry, const terminal::Terminal& terminal) {
   std::string content = trace::content_of(entry);
-  if (entry.kind == EventKind::fault) return terminal.styled(screen::Style::fault, content);
+  if (entry.kind == EventKind::fault) return terminal.styled(terminal::Style::fault, content);
   if (entry.kind == EventKind::note) return content;
-  const std::string from = screen::in_own_colour(terminal, entry.peer, to_string(entry.peer));
+  const std::string from = terminal::in_own_colour(terminal, entry.peer, to_string(entry.peer));
   if (entry.kind == EventKind::deliver) return fmt::format("from {}: {}", from, content);
   if (entry.kind == EventKind::lose) return fmt::format("lost from {}: {}", from, content);
   return fmt::format("{} {}", to_string(entry.kind), content);
@@ -137,7 +137,7 @@ void Arrows::add_later(const Event& event, Beat& last) {
 // --- Lanes ---
 
 std::optional<Lanes> Lanes::begin(LaneChoice choice, TraceForm form, std::vector<NodeId> nodes,
-                                  screen::Terminal& terminal) {
+                                  terminal::Terminal& terminal) {
   if (choice == LaneChoice::never || form == TraceForm::none || nodes.empty()) return std::nullopt;
   std::size_t narrowest = 0;
   for (const NodeId node : nodes) narrowest = std::max(narrowest, to_string(node).size() + 1);
@@ -151,7 +151,7 @@ std::optional<Lanes> Lanes::begin(LaneChoice choice, TraceForm form, std::vector
   if (choice == LaneChoice::by_screen && !suit) return std::nullopt;
   if (terminal.height() && each_beside(lanes_text_min) < narrowest) {
     terminal.paragraph(terminal.styled(
-        screen::Style::faint,
+        terminal::Style::faint,
         fmt::format("This screen is too narrow for {}.", counted(nodes.size(), "lane"))));
     return std::nullopt;
   }
@@ -174,7 +174,7 @@ std::vector<NodeId> Lanes::cast_of(std::vector<NodeId> nodes, std::span<const Be
   return nodes;
 }
 
-Lanes::Lanes(std::vector<NodeId> nodes, std::size_t lane_width, screen::Terminal& terminal)
+Lanes::Lanes(std::vector<NodeId> nodes, std::size_t lane_width, terminal::Terminal& terminal)
     : nodes_(std::move(nodes)), lane_width_(lane_width), terminal_(&terminal) {
   std::sort(nodes_.begin(), nodes_.end());
   // The nodes that do the work first, their clients beside them.
@@ -198,7 +198,7 @@ void Lanes::print(const Beat& beat, std::string_view when) {
 }
 
 void Lanes::print_gap(std::string_view text) {
-  print_rows({}, terminal_->styled(screen::Style::faint, text));
+  print_rows({}, terminal_->styled(terminal::Style::faint, text));
 }
 
 void Lanes::pass(const trace::Entry& entry) {
@@ -223,7 +223,7 @@ std::vector<std::string> Lanes::bare_cells() const {
     const Life life = lives_.at(nodes_[i]);
     if (life == Life::down) continue;
     cells[i * lane_width_ + 1] =
-        screen::in_own_colour(*terminal_, nodes_[i], life == Life::up ? signs.up : signs.paused);
+        terminal::in_own_colour(*terminal_, nodes_[i], life == Life::up ? signs.up : signs.paused);
   }
   return cells;
 }
@@ -235,9 +235,9 @@ std::vector<std::string> Lanes::cells_of(const Beat& beat) const {
   const NodeId who = struck ? struck->node : beat.entry.node;
   const std::optional<std::size_t> place = place_of(who);
   if (place && struck && struck->blow == Blow::crash) {
-    cells[*place] = terminal_->styled(screen::Style::bad, signs.cross);
+    cells[*place] = terminal_->styled(terminal::Style::bad, signs.cross);
   } else if (place && !(beat.arrow && beat.arrow->is_lost)) {
-    cells[*place] = screen::in_own_colour(*terminal_, who, signs.mark);
+    cells[*place] = terminal::in_own_colour(*terminal_, who, signs.mark);
   }
   if (beat.arrow) draw(*beat.arrow, cells);
   return cells;
@@ -250,7 +250,7 @@ void Lanes::draw(const Arrow& arrow, std::vector<std::string>& cells) const {
   if (!from || !to || from == to) return;
   const LaneSigns signs = lane_signs(*terminal_);
   const auto coloured = [&](std::string_view sign) {
-    return screen::in_own_colour(*terminal_, arrow.from, sign);
+    return terminal::in_own_colour(*terminal_, arrow.from, sign);
   };
   for (std::size_t i = std::min(*from, *to) + 1; i < std::max(*from, *to); ++i) {
     cells[i] = coloured(signs.dash);
@@ -264,11 +264,11 @@ void Lanes::print_head(std::string_view legend) {
   std::string names(lanes_time_width + 1, ' ');
   for (const NodeId node : nodes_) {
     const std::string name = to_string(node);
-    names += screen::in_own_colour(*terminal_, node, name);
+    names += terminal::in_own_colour(*terminal_, node, name);
     if (node != nodes_.back()) names.append(lane_width_ - name.size(), ' ');
   }
   if (!legend.empty())
-    names += std::string(lane_width_, ' ') + terminal_->styled(screen::Style::faint, legend);
+    names += std::string(lane_width_, ' ') + terminal_->styled(terminal::Style::faint, legend);
   terminal_->line(names);
   rows_ = 0;
 }
@@ -277,7 +277,7 @@ void Lanes::print_head(std::string_view legend) {
 void Lanes::print_rows(std::string label, std::string_view text) {
   const std::size_t used = lanes_time_width + nodes_.size() * lane_width_ + lanes_name_width;
   const std::size_t room = std::max<std::size_t>(terminal_->width(), used + lanes_text_min) - used;
-  for (const std::string& row : screen::styled_lines_within(text, room)) {
+  for (const std::string& row : terminal::styled_lines_within(text, room)) {
     if (label.empty()) {
       label = fmt::format("{:{}}{}{:{}}", "", lanes_time_width, joined_cells(bare_cells()), "",
                           lanes_name_width);
@@ -287,4 +287,4 @@ void Lanes::print_rows(std::string label, std::string_view text) {
   }
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

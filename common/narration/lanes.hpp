@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 struct Arrow {
   NodeId from{};
@@ -54,7 +54,7 @@ class Lanes {
  public:
   // Prints the head. None if they are not wanted, or if the screen is too narrow for these nodes.
   static std::optional<Lanes> begin(LaneChoice choice, TraceForm form, std::vector<NodeId> nodes,
-                                    screen::Terminal& terminal);
+                                    terminal::Terminal& terminal);
 
   // Of these nodes the ones under test, and those of whom the story tells.
   static std::vector<NodeId> cast_of(std::vector<NodeId> nodes, std::span<const Beat> story);
@@ -74,7 +74,7 @@ class Lanes {
  private:
   enum class Life : std::uint8_t { up, paused, down };
 
-  Lanes(std::vector<NodeId> nodes, std::size_t lane_width, screen::Terminal& terminal);
+  Lanes(std::vector<NodeId> nodes, std::size_t lane_width, terminal::Terminal& terminal);
 
   std::optional<std::size_t> place_of(NodeId node) const;
   std::vector<std::string> bare_cells() const;
@@ -85,9 +85,9 @@ class Lanes {
 
   std::vector<NodeId> nodes_;
   std::size_t lane_width_;
-  screen::Terminal* terminal_;
+  terminal::Terminal* terminal_;
   std::map<NodeId, Life> lives_;
   std::size_t rows_ = 0;  // below the last head
 };
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <utility>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 // Of an event that has no phrase.
@@ -95,4 +95,4 @@ trace::Entry Phrases::as_note(const trace::Entry& entry) const {
           .fields = sentence ? *std::move(sentence) : bare_sentence(entry)};
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

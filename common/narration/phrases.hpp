@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 class Phrases {
  public:
@@ -40,4 +40,4 @@ std::string_view take_hole(std::string_view& sentence);
 // "9 loads" or "1 load", of the nouns "load" or "reply|replies"; without any, the number alone.
 std::string with_noun(const std::string& number, std::string_view nouns);
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -22,7 +22,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 std::string milliseconds(Time time) {
@@ -39,17 +39,17 @@ std::string spaced(const std::string& json) {
   return result;
 }
 
-std::string_view word_of(check::Verdict::Outcome outcome) {
+std::string_view word_of(properties::Verdict::Outcome outcome) {
   switch (outcome) {
-    case check::Verdict::Outcome::holds:
+    case properties::Verdict::Outcome::holds:
       return "holds";
-    case check::Verdict::Outcome::broken:
+    case properties::Verdict::Outcome::broken:
       return "broken";
-    case check::Verdict::Outcome::seen:
+    case properties::Verdict::Outcome::seen:
       return "seen";
-    case check::Verdict::Outcome::not_seen:
+    case properties::Verdict::Outcome::not_seen:
       return "not_seen";
-    case check::Verdict::Outcome::not_judged:
+    case properties::Verdict::Outcome::not_judged:
       return "not_judged";
   }
   return "?";
@@ -66,15 +66,16 @@ std::optional<NodeId> first_node_in(std::string_view sentence) {
 }
 
 // "  holds     RF-S1 Election Safety, RF-S3 Log Matching, ..."
-std::string verdict_label(screen::Style style, std::string_view word,
-                          const screen::Terminal& terminal) {
+std::string verdict_label(terminal::Style style, std::string_view word,
+                          const terminal::Terminal& terminal) {
   return "  " + terminal.styled(style, fmt::format("{:<9}", word)) + " ";
 }
 
-void print_properties_with(const check::RunResult& result, check::Verdict::Outcome outcome,
-                           screen::Style style, std::string_view word, screen::Terminal& terminal) {
+void print_properties_with(const properties::RunResult& result,
+                           properties::Verdict::Outcome outcome, terminal::Style style,
+                           std::string_view word, terminal::Terminal& terminal) {
   std::vector<std::string> names;
-  for (const check::Verdict& one : result.verdicts) {
+  for (const properties::Verdict& one : result.verdicts) {
     if (one.outcome != outcome) continue;
     names.push_back(fmt::format("{} {}", one.text.id, one.text.name));
   }
@@ -113,10 +114,10 @@ std::vector<std::string_view> options_of(std::string_view command) {
   return options;
 }
 
-void print_not_judged(const check::RunResult& result, screen::Terminal& terminal) {
-  for (const check::Verdict& one : result.verdicts) {
-    if (one.outcome != check::Verdict::Outcome::not_judged) continue;
-    terminal.labelled(verdict_label(screen::Style::faint, "open", terminal),
+void print_not_judged(const properties::RunResult& result, terminal::Terminal& terminal) {
+  for (const properties::Verdict& one : result.verdicts) {
+    if (one.outcome != properties::Verdict::Outcome::not_judged) continue;
+    terminal.labelled(verdict_label(terminal::Style::faint, "open", terminal),
                       fmt::format("{} {}, not judged: {}", one.text.id, one.text.name, one.reason));
   }
 }
@@ -139,14 +140,14 @@ std::string command_words(const problem::Problem& problem, const RunSpec& option
   return words;
 }
 
-void print_command(std::string_view label, std::string_view command, screen::Terminal& terminal) {
+void print_command(std::string_view label, std::string_view command, terminal::Terminal& terminal) {
   const std::size_t limit = std::max(terminal.width(), 40U);
   const std::size_t indent = std::min(label.find_first_not_of(' '), label.size()) + 4;
   const std::vector<std::string_view> options = options_of(command);
   std::string row = std::string(label).append(options[0]);
   for (std::size_t i = 1; i < options.size(); ++i) {
     const std::size_t backslash = i + 1 < options.size() ? 2 : 0;
-    if (screen::columns_of(row) + 1 + screen::columns_of(options[i]) + backslash > limit) {
+    if (terminal::columns_of(row) + 1 + terminal::columns_of(options[i]) + backslash > limit) {
       terminal.part(row);
       terminal.line(" \\");
       row.assign(indent, ' ').append(options[i]);
@@ -172,30 +173,30 @@ trace::Detail detail_of(TraceForm form) {
   }
 }
 
-std::string name_column(const trace::Entry& entry, const screen::Terminal& terminal) {
-  if (entry.kind == EventKind::fault) return terminal.styled(screen::Style::fault, "-- ");
-  return screen::in_own_colour(terminal, entry.node, fmt::format("{:<3}", to_string(entry.node)));
+std::string name_column(const trace::Entry& entry, const terminal::Terminal& terminal) {
+  if (entry.kind == EventKind::fault) return terminal.styled(terminal::Style::fault, "-- ");
+  return terminal::in_own_colour(terminal, entry.node, fmt::format("{:<3}", to_string(entry.node)));
 }
 
-std::string with_node_colours(std::string columns, const screen::Terminal& terminal) {
+std::string with_node_colours(std::string columns, const terminal::Terminal& terminal) {
   if (!terminal.colour()) return columns;
   std::string out;
   for (std::string_view rest = columns; !rest.empty();) {
     const std::string_view word = rest.substr(0, std::max<std::size_t>(rest.find(' '), 1));
     const std::optional<NodeId> node = parse_node_id(word);
-    out += node ? screen::in_own_colour(terminal, *node, word) : std::string(word);
+    out += node ? terminal::in_own_colour(terminal, *node, word) : std::string(word);
     rest.remove_prefix(word.size());
   }
   return out;
 }
 
 void print_trace(std::span<const trace::Entry> entries, trace::Detail detail,
-                 screen::Terminal& terminal) {
+                 terminal::Terminal& terminal) {
   for (const trace::Entry& entry : entries) {
     if (!trace::belongs_to(detail, entry.kind)) continue;
     std::string line = trace::text_line(entry);
     if (entry.kind == EventKind::fault) {
-      line = terminal.styled(screen::Style::fault, line);
+      line = terminal.styled(terminal::Style::fault, line);
     } else if (terminal.colour()) {
       const std::size_t columns = trace::columns_of(entry).size();
       line.replace(0, columns, with_node_colours(line.substr(0, columns), terminal));
@@ -204,7 +205,7 @@ void print_trace(std::span<const trace::Entry> entries, trace::Detail detail,
   }
 }
 
-void print_close_up(std::span<const trace::Entry> entries, screen::Terminal& terminal) {
+void print_close_up(std::span<const trace::Entry> entries, terminal::Terminal& terminal) {
   for (const trace::Entry& entry : entries) {
     if (!trace::belongs_to(trace::Detail::messages, entry.kind)) continue;
     terminal.labelled(with_node_colours(trace::columns_of(entry), terminal),
@@ -213,8 +214,8 @@ void print_close_up(std::span<const trace::Entry> entries, screen::Terminal& ter
 }
 
 void print_who_waits(std::span<const trace::Entry> entries, std::span<const trace::Entry> shown,
-                     const check::Verdict& verdict, std::string_view indent,
-                     screen::Terminal& terminal) {
+                     const properties::Verdict& verdict, std::string_view indent,
+                     terminal::Terminal& terminal) {
   constexpr std::size_t lines_max = 5;
   const bool is_liveness = verdict.text.id.find("-L") != std::string_view::npos;
   const auto who = is_liveness ? first_node_in(verdict.reason) : std::nullopt;
@@ -230,7 +231,7 @@ void print_who_waits(std::span<const trace::Entry> entries, std::span<const trac
   print_close_up(last, terminal);
 }
 
-void print_broken(const check::Verdict& verdict, screen::Terminal& terminal) {
+void print_broken(const properties::Verdict& verdict, terminal::Terminal& terminal) {
   print_broken(verdict,
                verdict.event == 0
                    ? fmt::format("at the end ({})", milliseconds(verdict.time))
@@ -238,22 +239,22 @@ void print_broken(const check::Verdict& verdict, screen::Terminal& terminal) {
                terminal);
 }
 
-void print_broken(const check::Verdict& verdict, const std::string& where,
-                  screen::Terminal& terminal) {
-  terminal.labelled(verdict_label(screen::Style::bad, "BROKEN", terminal),
+void print_broken(const properties::Verdict& verdict, const std::string& where,
+                  terminal::Terminal& terminal) {
+  terminal.labelled(verdict_label(terminal::Style::bad, "BROKEN", terminal),
                     fmt::format("{} {}{}{}: {}", verdict.text.id, verdict.text.name,
                                 where.empty() ? "" : ", ", where, verdict.reason));
   terminal.paragraph(
       fmt::format("The guarantee: {} ({})", verdict.text.sentence, verdict.text.source), 12);
 }
 
-void print_failure(const check::RunFailure& failure, screen::Terminal& terminal) {
+void print_failure(const properties::RunFailure& failure, terminal::Terminal& terminal) {
   constexpr std::size_t given_max = 400;
   const std::string when =
       failure.event == 0
           ? ""
           : fmt::format(", at {} (after event {})", milliseconds(failure.time), failure.event);
-  terminal.labelled(verdict_label(screen::Style::bad, "FAILED", terminal),
+  terminal.labelled(verdict_label(terminal::Style::bad, "FAILED", terminal),
                     fmt::format("the program of {} {}{}", failure.node, failure.what, when));
   if (!failure.given.empty()) {
     const bool is_long = failure.given.size() > given_max;
@@ -264,34 +265,34 @@ void print_failure(const check::RunFailure& failure, screen::Terminal& terminal)
   for (std::string line; std::getline(words, line);) terminal.line("            | " + line);
 }
 
-void print_storm(screen::Terminal& terminal) {
-  terminal.labelled(verdict_label(screen::Style::bad, "STORM", terminal),
+void print_storm(terminal::Terminal& terminal) {
+  terminal.labelled(verdict_label(terminal::Style::bad, "STORM", terminal),
                     "the run was ended: it would have gone on with ever more messages or timers");
 }
 
-void print_verdicts(const check::RunResult& result, screen::Terminal& terminal) {
+void print_verdicts(const properties::RunResult& result, terminal::Terminal& terminal) {
   const Time end = result.ending.time;
   terminal.line(fmt::format("Verdicts after {} of {} time, {} events",
                             to_string(result.is_in_real_time ? end - end % 100ms : end),
                             result.is_in_real_time ? "real" : "virtual", result.events));
   if (result.ending.exhausted) print_storm(terminal);
   if (result.failure) print_failure(*result.failure, terminal);
-  print_properties_with(result, check::Verdict::Outcome::holds, screen::Style::good, "holds",
+  print_properties_with(result, properties::Verdict::Outcome::holds, terminal::Style::good, "holds",
                         terminal);
-  print_properties_with(result, check::Verdict::Outcome::seen, screen::Style::good, "seen",
+  print_properties_with(result, properties::Verdict::Outcome::seen, terminal::Style::good, "seen",
                         terminal);
-  print_properties_with(result, check::Verdict::Outcome::not_seen, screen::Style::faint, "not seen",
-                        terminal);
+  print_properties_with(result, properties::Verdict::Outcome::not_seen, terminal::Style::faint,
+                        "not seen", terminal);
   print_not_judged(result, terminal);
-  for (const check::Verdict& one : result.verdicts) {
+  for (const properties::Verdict& one : result.verdicts) {
     if (one.is_broken()) print_broken(one, terminal);
   }
 }
 
-Json verdict_json(const check::Verdict& verdict) {
+Json verdict_json(const properties::Verdict& verdict) {
   return {{"id", verdict.text.id},
           {"name", verdict.text.name},
-          {"kind", check::to_string(verdict.text.kind)},
+          {"kind", properties::to_string(verdict.text.kind)},
           {"outcome", word_of(verdict.outcome)},
           {"reason", verdict.reason},
           {"event", verdict.event},
@@ -300,7 +301,7 @@ Json verdict_json(const check::Verdict& verdict) {
           {"source", verdict.text.source}};
 }
 
-Json failure_json(const std::optional<check::RunFailure>& failure) {
+Json failure_json(const std::optional<properties::RunFailure>& failure) {
   if (!failure) return nullptr;
   return {{"node", to_string(failure->node)}, {"what", failure->what},
           {"given", failure->given},          {"last_words", failure->last_words},
@@ -312,4 +313,4 @@ Json trace_json(std::span<const trace::Entry> entries) {
       entries, [](const trace::Entry& entry) { return Json::raw(trace::json_line(entry)); });
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

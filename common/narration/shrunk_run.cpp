@@ -20,25 +20,26 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 constexpr std::uint64_t runs_max = 200;
 constexpr std::uint64_t events_max = 5'000'000;
 constexpr std::uint64_t events_of_program_max = 200'000;
 
-const check::Verdict* broken_verdict(const check::RunResult& result) {
+const properties::Verdict* broken_verdict(const properties::RunResult& result) {
   const auto found = std::find_if(result.verdicts.begin(), result.verdicts.end(),
-                                  [](const check::Verdict& one) { return one.is_broken(); });
+                                  [](const properties::Verdict& one) { return one.is_broken(); });
   return found == result.verdicts.end() ? nullptr : &*found;
 }
 
 std::size_t faults_in(const std::vector<std::string>& steps) {
-  return static_cast<std::size_t>(std::count_if(
-      steps.begin(), steps.end(), [](const std::string& step) { return sim::is_fault(step); }));
+  return static_cast<std::size_t>(
+      std::count_if(steps.begin(), steps.end(),
+                    [](const std::string& step) { return simulator::is_fault(step); }));
 }
 
-RunSize size_of(const check::Staging& staging, const check::RunResult& result) {
+RunSize size_of(const fault_injection::Staging& staging, const properties::RunResult& result) {
   return {.events = result.events,
           .nodes = staging.nodes,
           .others = result.others.size() - staging.absent.size(),
@@ -53,14 +54,14 @@ class Stage {
       : problem_(problem), choice_(choice), breakage_(breakage) {}
 
   std::optional<ShrunkRun> shrunk() {
-    const check::RunResult whole = run(choice_, breakage_.options);
+    const properties::RunResult whole = run(choice_, breakage_.options);
     if (!breaks_the_same(whole)) return std::nullopt;
     // In a run that asks too much of the reference it is no measure.
     const bool is_reference = choice_.flaw == nullptr && choice_.program == nullptr;
     asks_reference_ =
         !breakage_.failure && !is_reference && !breaks_the_same(run({}, breakage_.options));
-    const check::Staging start = staging_of(whole);
-    const auto smallest = check::shrink(task_of(start, whole.others));
+    const fault_injection::Staging start = staging_of(whole);
+    const auto smallest = fault_injection::shrink(task_of(start, whole.others));
     if (!smallest) return std::nullopt;
     ShrunkRun shrunk{.options = options_of(smallest->staging),
                      .result = {},
@@ -74,22 +75,24 @@ class Stage {
   }
 
  private:
-  const sim::Scenario& scenario() const { return *find_scenario(problem_, breakage_.scenario); }
+  const simulator::Scenario& scenario() const {
+    return *find_scenario(problem_, breakage_.scenario);
+  }
 
-  check::RunResult run(const problem::ImplementationChoice& choice,
-                       const check::RunOptions& options) const {
+  properties::RunResult run(const problem::ImplementationChoice& choice,
+                            const properties::RunOptions& options) const {
     problem::RunRequest request{.scenario = breakage_.scenario, .options = options};
     if (!breakage_.property.empty()) request.properties = {breakage_.property};
     choice.play_in(request);
     return problem_.run(request).result;
   }
-  bool breaks_the_same(const check::RunResult& result) const {
+  bool breaks_the_same(const properties::RunResult& result) const {
     if (breakage_.failure) return result.failure && result.failure->what == breakage_.failure->what;
     return broken_verdict(result) != nullptr;
   }
 
-  check::Staging staging_of(const check::RunResult& whole) const {
-    const check::RunOptions& options = breakage_.options;
+  fault_injection::Staging staging_of(const properties::RunResult& whole) const {
+    const properties::RunOptions& options = breakage_.options;
     return {.nodes = options.nodes.value_or(scenario().nodes),
             .absent = options.absent,
             .script = whole.script,
@@ -97,8 +100,8 @@ class Stage {
             .length = options.length.value_or(scenario().length)};
   }
   // What is as the scenario has it is not said.
-  check::RunOptions options_of(const check::Staging& staging) const {
-    check::RunOptions options = breakage_.options;
+  properties::RunOptions options_of(const fault_injection::Staging& staging) const {
+    properties::RunOptions options = breakage_.options;
     if (options.nodes || staging.nodes != scenario().nodes) options.nodes = staging.nodes;
     if (options.length || staging.length != scenario().length) options.length = staging.length;
     const std::vector<std::string> own(scenario().script.begin(), scenario().script.end());
@@ -108,26 +111,28 @@ class Stage {
     return options;
   }
 
-  check::ShrinkTask task_of(const check::Staging& start, const std::vector<std::string>& others) {
+  fault_injection::ShrinkTask task_of(const fault_injection::Staging& start,
+                                      const std::vector<std::string>& others) {
     const bool is_program = choice_.program != nullptr;
     return {.start = start,
             .nodes_min = scenario().nodes_min,
             .others = others,
             .runs_max = is_program ? breakage_.runs_max : runs_max,
             .events_max = is_program ? events_of_program_max : events_max,
-            .run = [this](const check::Staging& staging) { return trial(staging); }};
+            .run = [this](const fault_injection::Staging& staging) { return trial(staging); }};
   }
-  check::Trial trial(const check::Staging& staging) {
+  fault_injection::Trial trial(const fault_injection::Staging& staging) {
     if (gave_no_answer_) return {};
-    check::RunOptions options = options_of(staging);
+    properties::RunOptions options = options_of(staging);
     options.stop_when_broken = true;
     try {
-      const check::RunResult result = run(choice_, options);
+      const properties::RunResult result = run(choice_, options);
       // That costs ten seconds, so once is enough: nothing is made smaller then.
       gave_no_answer_ = result.failure && result.failure->out_of_time;
-      check::Trial trial{.breaks = breaks_the_same(result), .events = result.events, .end = {}};
+      fault_injection::Trial trial{
+          .breaks = breaks_the_same(result), .events = result.events, .end = {}};
       if (!trial.breaks) return trial;
-      const check::Verdict* const verdict = broken_verdict(result);
+      const properties::Verdict* const verdict = broken_verdict(result);
       if (breakage_.failure) trial.end = result.failure->time;
       if (verdict != nullptr && verdict->event != 0) trial.end = verdict->time;
       if (asks_reference_) trial.breaks = !breaks_the_same(run({}, options));
@@ -163,7 +168,7 @@ Json size_json(const RunSize& size) {
 
 }  // namespace
 
-const check::Verdict* ShrunkRun::verdict() const {
+const properties::Verdict* ShrunkRun::verdict() const {
   return broken_verdict(result);
 }
 
@@ -202,7 +207,7 @@ RunSpec shrunk_demo(const std::string& scenario, const std::string& implementati
 Json shrunk_json(const problem::Problem& problem, const std::string& scenario,
                  const std::string& implementation, const std::optional<ShrunkRun>& run) {
   if (!run) return nullptr;
-  const check::Verdict* const verdict = run->verdict();
+  const properties::Verdict* const verdict = run->verdict();
   const std::string command = command_words(problem, shrunk_demo(scenario, implementation, *run));
   Json json = size_json(run->after);
   json.update({{"from", size_json(run->before)},
@@ -216,4 +221,4 @@ Json shrunk_json(const problem::Problem& problem, const std::string& scenario,
   return json;
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

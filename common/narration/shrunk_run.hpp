@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 // How often a program is run to make one run of it smaller. It costs real time: processes are
 // started, and each event is a line to and fro.
@@ -22,10 +22,10 @@ constexpr std::uint64_t runs_of_program_max = 40;
 // A run, and what it broke: a property, or the program that played a node.
 struct Breakage {
   std::string scenario;
-  check::RunOptions options;
-  std::string_view property;                     // by its id; empty: the program failed ...
-  std::optional<check::RunFailure> failure{};    // ... like this
-  std::uint64_t runs_max = runs_of_program_max;  // if a program plays the nodes
+  properties::RunOptions options;
+  std::string_view property;                        // by its id; empty: the program failed ...
+  std::optional<properties::RunFailure> failure{};  // ... like this
+  std::uint64_t runs_max = runs_of_program_max;     // if a program plays the nodes
 };
 
 struct RunSize {
@@ -36,14 +36,14 @@ struct RunSize {
 };
 
 struct ShrunkRun {
-  check::RunOptions options;  // that run it again
-  check::RunResult result;    // judged by the broken property alone
-  RunSize before;             // of the whole run that it was made from
+  properties::RunOptions options;  // that run it again
+  properties::RunResult result;    // judged by the broken property alone
+  RunSize before;                  // of the whole run that it was made from
   RunSize after;
   std::uint64_t runs = 0;  // that were tried
 
   // Of the broken property; null if the program failed.
-  const check::Verdict* verdict() const;
+  const properties::Verdict* verdict() const;
 };
 
 // None if nothing could be taken away, or if the run does not break the same when it is made again.
@@ -68,4 +68,4 @@ RunSpec shrunk_demo(const std::string& scenario, const std::string& implementati
 Json shrunk_json(const problem::Problem& problem, const std::string& scenario,
                  const std::string& implementation, const std::optional<ShrunkRun>& run);
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -15,7 +15,7 @@
 #include <string>
 #include <utility>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 std::vector<Statement> lines_of_book(const problem::Problem& problem) {
@@ -88,10 +88,10 @@ void take_plot_line(const problem::Problem& problem, const Statement& line, Plot
 }
 
 Plot plot_begun(const problem::Problem& problem, const Statement& head) {
-  const check::Flaw* const flaw = find_flaw(problem, head.rest);
+  const properties::Flaw* const flaw = find_flaw(problem, head.rest);
   if (flaw != nullptr) return {.head = head, .flaw = flaw};
   head.refuse(fmt::format("there is no flaw {}; {}", in_quotes(head.rest),
-                          right_name(head.rest, names_of(problem.flaws, &check::Flaw::id))));
+                          right_name(head.rest, names_of(problem.flaws, &properties::Flaw::id))));
 }
 
 }  // namespace
@@ -126,4 +126,4 @@ Book book_of(const problem::Problem& problem) {
   return book;
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -2,8 +2,8 @@
 // that. problems/README.md has the form. A wrong line is a UsageError that names it.
 #pragma once
 
-#include "common/problem/problem.hpp"
 #include "common/narration/phrases.hpp"
+#include "common/problem/problem.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 // One of the events that a pattern means.
 struct Moment {
@@ -22,7 +22,7 @@ struct Moment {
 // How a flaw is told.
 struct Plot {
   Statement head;
-  const check::Flaw* flaw = nullptr;
+  const properties::Flaw* flaw = nullptr;
   std::string_view scenario{};  // empty: its search, or the scenario that first exposes it
   std::uint64_t seed = 1;
   std::string_view property{};  // empty: the first that it is said to break
@@ -42,10 +42,10 @@ struct Plot {
 struct Book {
   Phrases phrases;
   std::vector<Plot> plots;
-  std::vector<sim::Scenario> scenarios;
+  std::vector<simulator::Scenario> scenarios;
 };
 
 Phrases phrases_of(const problem::Problem& problem);
 Book book_of(const problem::Problem& problem);
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 struct StoryLine {
@@ -72,7 +72,7 @@ std::vector<StoryLine> folded(const std::vector<StoryLine>& lines) {
 }
 
 void print_story_line(const StoryLine& line, std::optional<Lanes>& lanes,
-                      screen::Terminal& terminal) {
+                      terminal::Terminal& terminal) {
   if (line.alike > 0) {
     return print_gap(
         fmt::format("{} more like these, until {}ms", line.alike, line.last_alike / 1ms), lanes,
@@ -87,22 +87,22 @@ void print_story_line(const StoryLine& line, std::optional<Lanes>& lanes,
     entry.fields += fmt::format(" ({} at {}ms)", times, line.last_repeat / 1ms);
   }
   if (lanes) return lanes->print(beat);
-  terminal.labelled(
-      fmt::format("{:>6}ms  {} ", entry.time / 1ms, name_column(entry, terminal)),
-      terminal.styled(entry.kind == EventKind::fault ? screen::Style::fault : screen::Style::plain,
-                      entry.fields));
+  terminal.labelled(fmt::format("{:>6}ms  {} ", entry.time / 1ms, name_column(entry, terminal)),
+                    terminal.styled(entry.kind == EventKind::fault ? terminal::Style::fault
+                                                                   : terminal::Style::plain,
+                                    entry.fields));
 }
 
 }  // namespace
 
-void print_gap(std::string_view text, std::optional<Lanes>& lanes, screen::Terminal& terminal) {
+void print_gap(std::string_view text, std::optional<Lanes>& lanes, terminal::Terminal& terminal) {
   const std::string gap = fmt::format("... {} ...", text);
   if (lanes) return lanes->print_gap(gap);
-  terminal.line(terminal.styled(screen::Style::faint, "          " + gap));
+  terminal.line(terminal.styled(terminal::Style::faint, "          " + gap));
 }
 
 void print_story(std::span<const Beat> story, std::size_t lines_max, std::optional<Lanes>& lanes,
-                 screen::Terminal& terminal) {
+                 terminal::Terminal& terminal) {
   std::vector<StoryLine> lines = lines_of_story(story);
   if (lines.size() > lines_max) lines = folded(lines);
   const bool is_short = lines.size() <= lines_max;
@@ -117,7 +117,7 @@ void print_story(std::span<const Beat> story, std::size_t lines_max, std::option
 }
 
 void print_story(std::span<const trace::Entry> entries, std::size_t lines_max,
-                 screen::Terminal& terminal) {
+                 terminal::Terminal& terminal) {
   std::vector<Beat> story;
   for (const trace::Entry& entry : entries) {
     if (trace::belongs_to(trace::Detail::story, entry.kind)) story.push_back({entry});
@@ -126,4 +126,4 @@ void print_story(std::span<const trace::Entry> entries, std::size_t lines_max,
   print_story(story, lines_max, none, terminal);
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

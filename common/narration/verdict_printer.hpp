@@ -5,9 +5,9 @@
 #include "common/problem/problem.hpp"
 #include "common/terminal/terminal.hpp"
 
-namespace dsys::story {
+namespace dsys::narration {
 
-void tell_verdicts(const problem::Problem& problem, const check::RunResult& result,
-                   VerdictForm form, screen::Terminal& terminal);
+void tell_verdicts(const problem::Problem& problem, const properties::RunResult& result,
+                   VerdictForm form, terminal::Terminal& terminal);
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <string_view>
 
-namespace dsys::story {
+namespace dsys::narration {
 namespace {
 
 class Comparing final : public Observer {
@@ -31,7 +31,8 @@ void check_variants(const problem::Problem& problem, const Answer& answer) {
 
 }  // namespace
 
-Watch::Watch(const problem::Problem& problem, const sim::Scenario& scenario) : problem_(problem) {
+Watch::Watch(const problem::Problem& problem, const simulator::Scenario& scenario)
+    : problem_(problem) {
   if (scenario.source == nullptr) return;
   for (const Statement& line : *scenario.source) {
     line.blamed_for([&] {
@@ -74,4 +75,4 @@ std::string Watch::answer(const problem::RunRequest& request) {
   return answer_->text_of_run(played);
 }
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -2,20 +2,20 @@
 // sentences, and the answer to what it says to watch. Its `hide` lines name what it leaves out.
 #pragma once
 
-#include "common/problem/problem.hpp"
 #include "common/narration/answer.hpp"
 #include "common/narration/phrases.hpp"
+#include "common/problem/problem.hpp"
 
 #include <optional>
 #include <string>
 #include <vector>
 
-namespace dsys::story {
+namespace dsys::narration {
 
 class Watch {
  public:
   // Throws UsageError that names a wrong line of the scenario.
-  Watch(const problem::Problem& problem, const sim::Scenario& scenario);
+  Watch(const problem::Problem& problem, const simulator::Scenario& scenario);
 
   // The line that the story has for this event, if any.
   std::optional<trace::Entry> see(const Event& event);
@@ -31,4 +31,4 @@ class Watch {
   std::optional<Answer> answer_;
 };
 
-}  // namespace dsys::story
+}  // namespace dsys::narration

@@ -16,7 +16,7 @@
 #include <variant>
 #include <vector>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 
 // --- A talk ---
 
@@ -241,4 +241,4 @@ Implementation process_implementation(std::shared_ptr<const Player> player,
       });
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

@@ -4,15 +4,15 @@
 // may be in: see state_node.hpp.
 #pragma once
 
+#include "common/core/node.hpp"
 #include "common/node_protocol/program.hpp"
 #include "common/node_protocol/wire.hpp"
-#include "common/core/node.hpp"
 
 #include <memory>
 #include <string>
 #include <string_view>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 
 // The talk with one process that plays a node. Whatever goes wrong in it is a NodeFailure.
 class Talk {
@@ -59,4 +59,4 @@ class Talk {
 Implementation process_implementation(std::shared_ptr<const Player> player,
                                       const ProtocolTypes& protocol);
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

@@ -25,7 +25,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 namespace {
 
 constexpr std::size_t last_words_max = 4096;
@@ -295,4 +295,4 @@ void IdlePrograms::give(std::unique_ptr<Program> program) {
   idle_.push_back(std::move(program));
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

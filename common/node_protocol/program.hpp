@@ -20,7 +20,7 @@
 
 #include <sys/types.h>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 
 struct Limits {
   Duration answer_time = 10s;                // of computing, or of doing nothing, for one answer
@@ -156,4 +156,4 @@ struct Player {
   std::shared_ptr<IdlePrograms> idle = std::make_shared<IdlePrograms>();
 };
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

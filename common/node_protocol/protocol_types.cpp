@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 namespace {
 
 std::string json_of(const Type& type, const void* address) {
@@ -121,4 +121,4 @@ std::vector<TypeGroup> groups_of(const ProtocolTypes& types,
   return groups;
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

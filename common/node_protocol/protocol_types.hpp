@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 
 // "whole number from 0", "list of Entry", "node or null".
 std::string text_of(const Type& type);
@@ -56,4 +56,4 @@ std::vector<TypeGroup> types_of_protocol() {
   return groups_of(types_of<P>(), {&type_of_values<OfOthers>()...});
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

@@ -1,8 +1,8 @@
 #include "common/node_protocol/serve.hpp"
 
-#include "common/node_protocol/wire.hpp"
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
+#include "common/node_protocol/wire.hpp"
 
 #include <fmt/format.h>
 
@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 namespace {
 
 // Whoever explores is given states as numbers: a node of ours can be copied and compared, so each
@@ -164,4 +164,4 @@ void serve(const Implementation& implementation, const ProtocolTypes& protocol, 
   }
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

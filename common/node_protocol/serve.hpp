@@ -6,10 +6,10 @@
 #include <istream>
 #include <ostream>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 
 // Answers events until the input ends. Throws UsageError that names the line.
 void serve(const Implementation& implementation, const ProtocolTypes& protocol, std::istream& input,
            std::ostream& output);
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <string_view>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 namespace {
 
 // A state in the notation of inspect_fields. It is plain JSON, or as Python's kit writes it: names
@@ -84,4 +84,4 @@ void inspect_state(const std::string& json, std::vector<Inspected>& out) {
   if (const auto state = Json::try_parse(json)) StateWords::inspect(state->sorted(), out);
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

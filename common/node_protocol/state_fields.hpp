@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 
 // Adds nothing for a state that has no fields, such as a place in a table.
 void inspect_state(const std::string& json, std::vector<Inspected>& out);
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

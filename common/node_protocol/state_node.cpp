@@ -8,7 +8,7 @@
 
 #include <span>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 namespace {
 
 // The same for equal states, in whatever order their members come.
@@ -179,4 +179,4 @@ Implementation stateful_implementation(std::shared_ptr<const Player> player,
   });
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

@@ -19,7 +19,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 
 // One process and the states in which it has been. Asked by one thread at a time.
 class Seat {
@@ -87,4 +87,4 @@ using Seats = std::vector<std::shared_ptr<Seat>>;
 Implementation stateful_implementation(std::shared_ptr<const Player> player,
                                        const ProtocolTypes& protocol, Seats& seats);
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

@@ -12,7 +12,7 @@
 #include <optional>
 #include <utility>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 
 namespace {
 
@@ -228,4 +228,4 @@ void Reader::refuse(std::string_view right, const Datum& found) const {
   throw BadValue(fmt::format("{} must be {}, not {}", place(), right, shown(found)));
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

@@ -3,9 +3,9 @@
 // right.
 #pragma once
 
-#include "common/node_protocol/protocol_types.hpp"
 #include "common/core/any_value.hpp"
 #include "common/formats/json_view.hpp"
+#include "common/node_protocol/protocol_types.hpp"
 
 #include <cstddef>
 #include <span>
@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 
 // "AppendEntries.entries[0].term must be a whole number from 0, not \"x\"".
 class BadValue : public std::runtime_error {
@@ -78,4 +78,4 @@ class Reader {
   std::vector<Step> path_;
 };
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

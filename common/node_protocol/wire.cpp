@@ -12,7 +12,7 @@
 #include <utility>
 #include <variant>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 namespace {
 
 // `{"event":"timer","now_ns":..,"wall_ns":..` : what every event but init and end begins with.
@@ -228,4 +228,4 @@ void read_effects(const Datum& answer, const ProtocolTypes& protocol, const Voca
   }
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 
 constexpr std::size_t effects_max = 10'000;  // of one answer
 constexpr std::size_t note_size_max = 200;   // bytes; what is beyond is cut off
@@ -70,4 +70,4 @@ NodeId node_in(const Datum& object, std::string_view name, std::string_view what
 void read_effects(const Datum& answer, const ProtocolTypes& protocol, const Vocabulary& vocabulary,
                   Effects& effects);
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

@@ -34,8 +34,9 @@ struct Casting {
   using Fill = std::function<void(void* play)>;
 
   std::vector<CastWord> words;
-  std::function<sim::Cast(const Fill& fill, const Implementation& players, unsigned nodes)> cast;
-  sim::Scenario standard;  // what each scenario begins with, such as its roles
+  std::function<simulator::Cast(const Fill& fill, const Implementation& players, unsigned nodes)>
+      cast;
+  simulator::Scenario standard;  // what each scenario begins with, such as its roles
 };
 
 namespace detail {
@@ -118,9 +119,9 @@ CastWord word_read_by(std::string_view usage, std::string_view what, std::string
 
 // `cast` throws UsageError for a play that cannot be: anybody may have written it.
 template <typename Play>
-Casting casting_of(sim::Cast (*cast)(const Implementation& players, unsigned nodes,
-                                     const Play& play),
-                   std::vector<CastWord> words, sim::Scenario standard = {}) {
+Casting casting_of(simulator::Cast (*cast)(const Implementation& players, unsigned nodes,
+                                           const Play& play),
+                   std::vector<CastWord> words, simulator::Scenario standard = {}) {
   return {std::move(words),
           [cast](const Casting::Fill& fill, const Implementation& players, unsigned nodes) {
             Play play{};

@@ -1,8 +1,8 @@
 // A search whose steps are chosen by hand. The same steps always lead to the same state.
 #pragma once
 
-#include "common/problem/problem.hpp"
 #include "common/model_checker/steps.hpp"
+#include "common/problem/problem.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -14,9 +14,9 @@ namespace dsys::problem {
 class Expedition;
 
 struct Move {
-  std::uint32_t label = 0;  // of this game only
-  search::Step step;        // points into the game
-  std::string json;         // as in a Path: the same in every game
+  std::uint32_t label = 0;   // of this game only
+  model_checker::Step step;  // points into the game
+  std::string json;          // as in a Path: the same in every game
 };
 using Moves = std::vector<Move>;
 

@@ -24,7 +24,7 @@ namespace {
 constexpr std::string_view program_mark = "exec:";
 
 // As a shell runs it from here.
-std::string shell_command(const bridge::Command& command) {
+std::string shell_command(const node_protocol::Command& command) {
   const bool is_here = command.directory.empty() || command.directory == ".";
   return is_here ? command.words
                  : fmt::format("cd {} && {}", shell_quote(command.directory), command.words);
@@ -37,7 +37,7 @@ void tell_of_answer(const std::string& remark) {
   static std::set<std::string> told;
   const std::scoped_lock lock(mutex);
   if (told.size() < remarks_max && told.insert(remark).second)
-    screen::complain("an answer " + remark);
+    terminal::complain("an answer " + remark);
 }
 
 // Once is enough.
@@ -73,13 +73,13 @@ void ImplementationChoice::play_in(ExploreRequest& request) const {
   request.program = program;
 }
 
-ImplementationChoice played_by(const Problem& problem, bridge::Command command) {
-  return {.program = std::make_shared<const bridge::Player>(
-              bridge::Player{.command = std::move(command),
-                             .role = std::string(problem.role),
-                             .limits = {.on_starving = tell_of_starving},
-                             .vocabulary = bridge::vocabulary_of(problem.protocol()),
-                             .on_remark = tell_of_answer})};
+ImplementationChoice played_by(const Problem& problem, node_protocol::Command command) {
+  return {.program = std::make_shared<const node_protocol::Player>(
+              node_protocol::Player{.command = std::move(command),
+                                    .role = std::string(problem.role),
+                                    .limits = {.on_starving = tell_of_starving},
+                                    .vocabulary = node_protocol::vocabulary_of(problem.protocol()),
+                                    .on_remark = tell_of_answer})};
 }
 
 ImplementationChoice implementation_named(const Problem& problem, std::string_view word) {
@@ -100,16 +100,17 @@ bool is_program(std::string_view implementation) {
   return implementation.starts_with(program_mark);
 }
 
-const check::Flaw& flaw_named(const Problem& problem, std::string_view word) {
-  const check::Flaw* const found = find_flaw(problem, word);
+const properties::Flaw& flaw_named(const Problem& problem, std::string_view word) {
+  const properties::Flaw* const found = find_flaw(problem, word);
   if (found != nullptr) return *found;
-  const std::string_view nearest = nearest_name(word, names_of(problem.flaws, &check::Flaw::id));
+  const std::string_view nearest =
+      nearest_name(word, names_of(problem.flaws, &properties::Flaw::id));
   throw UsageError(fmt::format(
       "flaw {}: {} has no such flaw; {}`dsys {} break` lists them", in_quotes(word), problem.name,
       nearest.empty() ? "" : fmt::format("did you mean {}? ", nearest), problem.name));
 }
 
-void check_nodes(const sim::Scenario& scenario, std::optional<unsigned> nodes) {
+void check_nodes(const simulator::Scenario& scenario, std::optional<unsigned> nodes) {
   if (!nodes || (*nodes >= scenario.nodes_min && *nodes <= scenario.nodes_max)) return;
   const std::string right = scenario.nodes_min == scenario.nodes_max
                                 ? fmt::format("{}", scenario.nodes_min)

@@ -13,9 +13,9 @@ namespace dsys::problem {
 // The reference solution if all members are null; otherwise a flaw, an alternative, or an external
 // program.
 struct ImplementationChoice {
-  const check::Flaw* flaw = nullptr;
+  const properties::Flaw* flaw = nullptr;
   const Alternative* alternative = nullptr;
-  std::shared_ptr<const bridge::Player> program{};
+  std::shared_ptr<const node_protocol::Player> program{};
 
   std::string text() const;  // for a reader: "the reference", "flaw raft.no-persist"
   std::string word() const;  // the value for --impl
@@ -26,7 +26,7 @@ struct ImplementationChoice {
 };
 
 // An external program that speaks the node protocol.
-ImplementationChoice played_by(const Problem& problem, bridge::Command command);
+ImplementationChoice played_by(const Problem& problem, node_protocol::Command command);
 
 // Accepts `reference`, `flaw:NAME`, `exec:CMD`, or the name of an alternative. Throws UsageError
 // for anything else.
@@ -36,9 +36,9 @@ ImplementationChoice implementation_named(const Problem& problem, std::string_vi
 bool is_program(std::string_view implementation);
 
 // Throws UsageError if the problem has no such flaw.
-const check::Flaw& flaw_named(const Problem& problem, std::string_view word);
+const properties::Flaw& flaw_named(const Problem& problem, std::string_view word);
 
 // Throws UsageError if the scenario does not support this number of nodes.
-void check_nodes(const sim::Scenario& scenario, std::optional<unsigned> nodes);
+void check_nodes(const simulator::Scenario& scenario, std::optional<unsigned> nodes);
 
 }  // namespace dsys::problem

@@ -29,15 +29,15 @@ namespace {
 
 // --- Steps as JSON ---
 
-constexpr std::array<std::pair<std::string_view, search::StepKind>, 8> step_words{
-    {{"deliver", search::StepKind::deliver},
-     {"duplicate", search::StepKind::duplicate},
-     {"lose", search::StepKind::lose},
-     {"fire", search::StepKind::fire},
-     {"crash", search::StepKind::crash},
-     {"power-loss", search::StepKind::power_loss},
-     {"restart", search::StepKind::restart},
-     {"wait", search::StepKind::wait}}};
+constexpr std::array<std::pair<std::string_view, model_checker::StepKind>, 8> step_words{
+    {{"deliver", model_checker::StepKind::deliver},
+     {"duplicate", model_checker::StepKind::duplicate},
+     {"lose", model_checker::StepKind::lose},
+     {"fire", model_checker::StepKind::fire},
+     {"crash", model_checker::StepKind::crash},
+     {"power-loss", model_checker::StepKind::power_loss},
+     {"restart", model_checker::StepKind::restart},
+     {"wait", model_checker::StepKind::wait}}};
 
 Json tagged_json(const AnyValue& value) {
   std::string text;
@@ -45,7 +45,7 @@ Json tagged_json(const AnyValue& value) {
   return Json::raw(std::move(text));
 }
 
-Json step_json(const search::Step& step) {
+Json step_json(const model_checker::Step& step) {
   const auto* const word = std::find_if(step_words.begin(), step_words.end(),
                                         [&](const auto& one) { return one.second == step.kind; });
   Json json = {{"step", word->first}, {"node", to_string(step.node)}};
@@ -60,14 +60,14 @@ Json step_json(const search::Step& step) {
 
 // A step with what it points to.
 struct ReadStep {
-  search::Step step;
+  model_checker::Step step;
   SharedValue message;
   SharedValue timer;
 };
 
 // Throws BadValue.
 ReadStep read_step(const std::string& text, const ProtocolTypes& protocol) {
-  bridge::LineReader line;
+  node_protocol::LineReader line;
   const Datum json = line.read(text);
   ReadStep out;
   const auto text_member = [&](std::string_view name) {
@@ -79,12 +79,13 @@ ReadStep read_step(const std::string& text, const ProtocolTypes& protocol) {
                                          [&](const auto& one) { return one.first == word; });
   const auto node = parse_node_id(text_member("node"));
   if (known == step_words.end() || !node) {
-    throw bridge::BadValue(R"(must have a "step" such as "deliver" and a "node" such as "n1")");
+    throw node_protocol::BadValue(
+        R"(must have a "step" such as "deliver" and a "node" such as "n1")");
   }
   out.step.kind = known->second;
   out.step.node = *node;
   out.step.from = parse_node_id(text_member("from")).value_or(NodeId{});
-  bridge::Reader reader;
+  node_protocol::Reader reader;
   if (const auto message = json.member("message")) {
     out.message = reader.read_any(*message, protocol.messages, "a message");
   }
@@ -100,7 +101,7 @@ ReadStep read_step(const std::string& text, const ProtocolTypes& protocol) {
 }
 
 // 0 unless the two differ only in fields and variant; the more of these are equal, the higher.
-std::size_t likeness(const search::Step& left, const search::Step& right) {
+std::size_t likeness(const model_checker::Step& left, const model_checker::Step& right) {
   const AnyValue* const one = left.message != nullptr ? left.message : left.timer;
   const AnyValue* const other = right.message != nullptr ? right.message : right.timer;
   if (left.kind != right.kind || left.node != right.node || left.from != right.from) return 0;
@@ -116,8 +117,8 @@ std::size_t likeness(const search::Step& left, const search::Step& right) {
 // --- Searching, and taking a path again ---
 
 // The steps of its opening then point into that text.
-search::Exploration opened_by(const std::optional<std::string>& opening,
-                              search::Exploration exploration) {
+model_checker::Exploration opened_by(const std::optional<std::string>& opening,
+                                     model_checker::Exploration exploration) {
   if (opening) exploration.opening = pieces_between(*opening, ';');
   return exploration;
 }
@@ -142,7 +143,7 @@ class Expedition {
       : protocol_(*problem.all_types),
         exploration_(opened_by(request.opening,
                                chosen_row("search", request.exploration, problem.explorations,
-                                          &search::Exploration::name))),
+                                          &model_checker::Exploration::name))),
         properties_(properties_named(problem.properties, judged(request))),
         explorer_(exploration_, played_by(problem, request), properties_, request.reductions) {}
 
@@ -151,7 +152,7 @@ class Expedition {
         .outcome = explorer_.run(request.limits, request.progress), .failure = {}, .path = {}};
     explored.handler_calls = explorer_.handler_calls();
     explored.asymmetry = explorer_.asymmetry();
-    if (explored.outcome.end == search::SearchEnd::violation) {
+    if (explored.outcome.end == model_checker::SearchEnd::violation) {
       for (const auto& seat : seats_) seat->begin_way();
       explored.path = tell(explored.outcome.path);
       for (const auto& seat : seats_) seat->confirm_way();
@@ -196,8 +197,9 @@ class Expedition {
   bool breaks_after(std::vector<std::uint32_t>& path, unsigned further) {
     if (further == 0) return tell(path).broken.has_value();
     for (const std::uint32_t label : explorer_.labels_behind(path)) {
-      const search::StepKind kind = search::kind_of(label);
-      if (kind != search::StepKind::deliver && kind != search::StepKind::fire) continue;
+      const model_checker::StepKind kind = model_checker::kind_of(label);
+      if (kind != model_checker::StepKind::deliver && kind != model_checker::StepKind::fire)
+        continue;
       path.push_back(label);
       if (breaks_after(path, further - 1)) return true;
       path.pop_back();
@@ -206,7 +208,7 @@ class Expedition {
   }
 
   std::optional<std::uint32_t> most_alike(const std::vector<std::uint32_t>& path,
-                                          const search::Step& wanted) {
+                                          const model_checker::Step& wanted) {
     std::optional<std::uint32_t> best;
     std::size_t most = 0;
     for (const std::uint32_t label : explorer_.labels_behind(path)) {
@@ -229,8 +231,8 @@ class Expedition {
 
   Implementation played_by(const Problem& problem, const ExploreRequest& request) {
     if (request.program) {
-      return beside_given_parts(
-          problem, bridge::stateful_implementation(request.program, *problem.all_types, seats_));
+      return beside_given_parts(problem, node_protocol::stateful_implementation(
+                                             request.program, *problem.all_types, seats_));
     }
     return implementation_of(problem, request.variant.value_or(""));
   }
@@ -247,10 +249,10 @@ class Expedition {
     } catch (const Unsearchable&) {
       throw;
     } catch (const NodeFailure& error) {
-      path.failure = check::failure_of(error);
+      path.failure = properties::failure_of(error);
     }
     path.entries = told.recorder.take();
-    for (const check::Verdict& one : told.monitor.verdicts()) {
+    for (const properties::Verdict& one : told.monitor.verdicts()) {
       const bool is_first = !path.broken || one.event < path.broken->event;
       if (one.is_broken() && is_first) path.broken = one;
     }
@@ -258,22 +260,22 @@ class Expedition {
   }
 
   struct Told final : Observer {
-    explicit Told(const std::vector<check::Property>& properties) : monitor(properties) {}
+    explicit Told(const std::vector<properties::Property>& properties) : monitor(properties) {}
     void observe(const Event& event) override {
       recorder.observe(event);
       monitor.observe(event);
       if (other != nullptr) other->observe(event);
     }
     trace::Recorder recorder{trace::Detail::all};
-    check::Monitor monitor;
+    properties::Monitor monitor;
     Observer* other = nullptr;
   };
 
   const ProtocolTypes& protocol_;
-  search::Exploration exploration_;
-  std::vector<check::Property> properties_;
-  bridge::Seats seats_;  // of a program
-  search::Explorer explorer_;
+  model_checker::Exploration exploration_;
+  std::vector<properties::Property> properties_;
+  node_protocol::Seats seats_;  // of a program
+  model_checker::Explorer explorer_;
 };
 
 Game::Game(const Problem& problem, const ExploreRequest& request)
@@ -285,7 +287,7 @@ Game::~Game() = default;
 Moves Game::moves_behind(const Moves& way) {
   Moves moves;
   for (const std::uint32_t label : expedition_->explorer_.labels_behind(labels_of(way))) {
-    const search::Step step = expedition_->explorer_.step_of(label);
+    const model_checker::Step step = expedition_->explorer_.step_of(label);
     moves.push_back({label, step, step_json(step).dump()});
   }
   return moves;
@@ -308,7 +310,7 @@ Explored Problem::explore(const ExploreRequest& request) const {
   try {
     return Expedition(*this, request).explore(request);
   } catch (const NodeFailure& error) {
-    return {.failure = check::failure_of(error), .path = {}};
+    return {.failure = properties::failure_of(error), .path = {}};
   }
 }
 
@@ -317,7 +319,7 @@ Path Problem::retrace(ExploreRequest request, const std::vector<std::string>& st
   try {
     return Expedition(*this, request).retrace(steps, request);
   } catch (const NodeFailure& error) {
-    return {.failure = check::failure_of(error)};
+    return {.failure = properties::failure_of(error)};
   }
 }
 

@@ -7,10 +7,10 @@
 #include <vector>
 
 #define DSYS_PROBLEM_PARTS                                                           \
-  using check::Flaw;                                                                 \
-  using check::Property;                                                             \
-  using sim::Cast;                                                                   \
-  using sim::Scenario;                                                               \
+  using properties::Flaw;                                                            \
+  using properties::Property;                                                        \
+  using simulator::Cast;                                                             \
+  using simulator::Scenario;                                                         \
                                                                                      \
   Implementation reference();         /* flaws.cpp, beside what differs from it */   \
   std::vector<Flaw> flaws();          /* flaws.cpp */                                \

@@ -46,9 +46,9 @@ Problem with_texts(Problem problem) {
   return problem;
 }
 
-void sort_by_id(std::vector<sim::Scenario>& scenarios) {
+void sort_by_id(std::vector<simulator::Scenario>& scenarios) {
   std::sort(scenarios.begin(), scenarios.end(),
-            [](const sim::Scenario& left, const sim::Scenario& right) {
+            [](const simulator::Scenario& left, const simulator::Scenario& right) {
               return place_of(left.id) < place_of(right.id);
             });
 }
@@ -63,13 +63,14 @@ std::string last_value(const OwnValues& values, std::string_view name, std::stri
   return all.empty() ? std::string(otherwise) : all.back();
 }
 
-const sim::Scenario* find_scenario(const Problem& problem, std::string_view word) {
-  return find_row(problem.scenarios,
-                  [&](const sim::Scenario& one) { return one.name == word || one.id == word; });
+const simulator::Scenario* find_scenario(const Problem& problem, std::string_view word) {
+  return find_row(problem.scenarios, [&](const simulator::Scenario& one) {
+    return one.name == word || one.id == word;
+  });
 }
 
-const check::Flaw* find_flaw(const Problem& problem, std::string_view word) {
-  return find_row(problem.flaws, [&](const check::Flaw& one) {
+const properties::Flaw* find_flaw(const Problem& problem, std::string_view word) {
+  return find_row(problem.flaws, [&](const properties::Flaw& one) {
     return one.id == word || after_dot(one.id) == word;
   });
 }
@@ -82,16 +83,16 @@ const Alternative* find_alternative(const Problem& problem, std::string_view nam
   return find_row(problem.alternatives, [&](const Alternative& one) { return one.name == name; });
 }
 
-const sim::Scenario& scenario_named(const Problem& problem, std::string_view word) {
-  const sim::Scenario* const found = find_scenario(problem, word);
+const simulator::Scenario& scenario_named(const Problem& problem, std::string_view word) {
+  const simulator::Scenario* const found = find_scenario(problem, word);
   if (found != nullptr) return *found;
   throw UsageError(
       fmt::format("--scenario {}: {} has no such scenario; {}", in_quotes(word), problem.name,
-                  right_name(word, names_of(problem.scenarios, &sim::Scenario::name))));
+                  right_name(word, names_of(problem.scenarios, &simulator::Scenario::name))));
 }
 
-const check::PropertyText& property_named(const Problem& problem, std::string_view id) {
-  if (const check::PropertyText* const found = find_property(problem, id)) return *found;
+const properties::PropertyText& property_named(const Problem& problem, std::string_view id) {
+  if (const properties::PropertyText* const found = find_property(problem, id)) return *found;
   throw UsageError(
       fmt::format("{}: must be the id of a property, such as {}; `dsys {} list` has all",
                   in_quotes(id), problem.properties.at(0).text.id, problem.name));
@@ -101,24 +102,25 @@ const Alternative& alternative_named(const Problem& problem, std::string_view wo
   return chosen_row(problem.alternatives_flag, word, problem.alternatives, &Alternative::name);
 }
 
-const search::Exploration* find_exploration(const Problem& problem, std::string_view name) {
+const model_checker::Exploration* find_exploration(const Problem& problem, std::string_view name) {
   return find_row(problem.explorations,
-                  [&](const search::Exploration& one) { return one.name == name; });
+                  [&](const model_checker::Exploration& one) { return one.name == name; });
 }
 
-const check::PropertyText* find_property(const Problem& problem, std::string_view id) {
-  const auto* const found =
-      find_row(problem.properties, [&](const check::Property& one) { return one.text.id == id; });
+const properties::PropertyText* find_property(const Problem& problem, std::string_view id) {
+  const auto* const found = find_row(
+      problem.properties, [&](const properties::Property& one) { return one.text.id == id; });
   return found == nullptr ? nullptr : &found->text;
 }
 
-std::vector<std::string_view> judged_in(const Problem& problem, const sim::Scenario& scenario) {
+std::vector<std::string_view> judged_in(const Problem& problem,
+                                        const simulator::Scenario& scenario) {
   std::vector<std::string_view> judged;
   const std::vector<std::string_view>& own = scenario.properties;
-  for (const check::Property& property : problem.properties) {
-    const check::PropertyText& one = property.text;
+  for (const properties::Property& property : problem.properties) {
+    const properties::PropertyText& one = property.text;
     const bool is_own = std::find(own.begin(), own.end(), one.id) != own.end();
-    if (is_own || one.kind == check::PropertyKind::always) judged.push_back(one.id);
+    if (is_own || one.kind == properties::PropertyKind::always) judged.push_back(one.id);
   }
   return judged;
 }

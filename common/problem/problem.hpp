@@ -26,7 +26,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 class Terminal;
 }
 
@@ -45,53 +45,53 @@ struct Alternative {
 };
 
 struct RunRequest {
-  std::string scenario;                             // a name that the problem has
-  std::optional<std::string> variant;               // a flaw or an alternative; the reference ...
-  std::shared_ptr<const bridge::Player> program{};  // ... unless a program plays the nodes
-  std::vector<std::string_view> properties;         // empty: those of the scenario
-  check::RunOptions options;
+  std::string scenario;                // a name that the problem has
+  std::optional<std::string> variant;  // a flaw or an alternative; the reference ...
+  std::shared_ptr<const node_protocol::Player> program{};  // ... unless a program plays the nodes
+  std::vector<std::string_view> properties;                // empty: those of the scenario
+  properties::RunOptions options;
   trace::Detail record = trace::Detail::nothing;
   bool measures = false;  // whether the recording has the efficiency, the fate and the metrics
   Observer* observer = nullptr;  // sees each event as it happens
 };
 
 struct Recording {
-  check::RunResult result;
-  check::Efficiency efficiency;
+  properties::RunResult result;
+  properties::Efficiency efficiency;
   std::string fate;     // how it ended, in a few words; empty: the problem has none for that
   std::string metrics;  // in Prometheus' text format; empty: the problem has none
   std::vector<trace::Entry> entries;
 };
 
 struct ExploreRequest {
-  std::string exploration;                          // a name that the problem has
-  std::optional<std::string> variant;               // a flaw or an alternative; the reference ...
-  std::shared_ptr<const bridge::Player> program{};  // ... unless a program plays the nodes
-  std::vector<std::string_view> properties{};       // of its own only these; empty: all
-  search::SearchLimits limits;
-  search::Reductions reductions{};
+  std::string exploration;             // a name that the problem has
+  std::optional<std::string> variant;  // a flaw or an alternative; the reference ...
+  std::shared_ptr<const node_protocol::Player> program{};  // ... unless a program plays the nodes
+  std::vector<std::string_view> properties{};              // of its own only these; empty: all
+  model_checker::SearchLimits limits;
+  model_checker::Reductions reductions{};
   bool leaves_out = false;  // on a path, steps that cannot be taken; else it ends at the first
   // The path is of nodes that have changed since: a step may have other values in its fields, and
   // the last may have become a few.
   bool takes_alike = false;
   std::optional<std::string> opening{};  // as text, in place of the exploration's own
-  std::function<void(const search::SearchCounts&)> progress{};
+  std::function<void(const model_checker::SearchCounts&)> progress{};
 };
 
 // A path of a search, taken as far as it is possible.
 struct Path {
   std::vector<std::string> steps;     // as JSON: see apps/dsys/README.md
   std::vector<trace::Entry> entries;  // the time of each is the number of its step, in ms
-  std::optional<check::Verdict> broken;
-  std::optional<std::string> impossible{};     // the first step that could not be taken
-  std::size_t left_out = 0;                    // steps that could not be taken, if they may be
-  std::optional<check::RunFailure> failure{};  // of a node, at the last step
+  std::optional<properties::Verdict> broken;
+  std::optional<std::string> impossible{};          // the first step that could not be taken
+  std::size_t left_out = 0;                         // steps that could not be taken, if they may be
+  std::optional<properties::RunFailure> failure{};  // of a node, at the last step
 };
 
 struct Explored {
-  search::SearchOutcome outcome;
+  model_checker::SearchOutcome outcome;
   std::uint64_t handler_calls = 0;
-  std::optional<check::RunFailure>
+  std::optional<properties::RunFailure>
       failure;  // why it cannot be searched; nothing else is known then
   Path path;    // to a violation or a node's failure, if one was found
   std::string
@@ -118,7 +118,7 @@ struct OwnVerb {
   std::string_view name;
   std::string_view summary;
   std::vector<OwnOption> options;
-  std::function<void(const OwnValues& values, bool json, screen::Terminal& terminal)> show;
+  std::function<void(const OwnValues& values, bool json, terminal::Terminal& terminal)> show;
 };
 
 struct Problem {
@@ -130,20 +130,21 @@ struct Problem {
   std::string_view default_scenario;
   std::string_view role;      // what a learner's program plays: "server"
   std::string_view engine{};  // the real system that it runs on, too: "etcd"; empty: none
-  check::Patience patience;
+  fault_injection::Patience patience;
   std::string_view alternatives_flag{};  // that names an alternative: --protocol
-  // What such a program exchanges with the world: bridge::types_of_protocol without the types that
-  // only others use. Not given, it is the whole protocol.
-  std::vector<bridge::TypeGroup> (*protocol)() = nullptr;
+  // What such a program exchanges with the world: node_protocol::types_of_protocol without the
+  // types that only others use. Not given, it is the whole protocol.
+  std::vector<node_protocol::TypeGroup> (*protocol)() = nullptr;
   const ProtocolTypes* all_types = nullptr;  // also of what only others exchange
   const Casting* casting = nullptr;
-  std::vector<check::Property> properties;
+  std::vector<properties::Property> properties;
   Implementation reference;
-  std::vector<check::Flaw> flaws;
+  std::vector<properties::Flaw> flaws;
   std::vector<Alternative> alternatives{};
-  check::MarkOperation mark_operation = nullptr;
-  std::unique_ptr<check::Summary> (*make_fate)() = nullptr;  // if a run can be told in a few words
-  std::unique_ptr<check::Summary> (*make_metrics)() = nullptr;  // as Prometheus reads them
+  properties::MarkOperation mark_operation = nullptr;
+  std::unique_ptr<properties::Summary> (*make_fate)() =
+      nullptr;  // if a run can be told in a few words
+  std::unique_ptr<properties::Summary> (*make_metrics)() = nullptr;  // as Prometheus reads them
   bool demo_is_a_run = false;  // `own_demo` is for the name alone; the verb runs a scenario
   // A demo that is no run of nodes, such as the picture of a hash ring: shown when no scenario is
   // named.
@@ -152,46 +153,47 @@ struct Problem {
 
   // --- What `with_texts` reads ---
   std::string_view reading{};  // README.md: the study reading, Markdown
-  std::vector<sim::Scenario> scenarios{};
-  std::vector<search::Exploration> explorations{};
+  std::vector<simulator::Scenario> scenarios{};
+  std::vector<model_checker::Exploration> explorations{};
   Rubric rubric{};
 
   Recording run(const RunRequest& request) const;
-  check::RunResult run(const sim::Scenario& scenario, const Implementation& nodes,
-                       const std::vector<check::Property>& judged, const check::RunOptions& options,
-                       const std::vector<Observer*>& observers = {}) const {
-    return check::run(*all_types, scenario, nodes, judged, options, observers);
+  properties::RunResult run(const simulator::Scenario& scenario, const Implementation& nodes,
+                            const std::vector<properties::Property>& judged,
+                            const properties::RunOptions& options,
+                            const std::vector<Observer*>& observers = {}) const {
+    return properties::run(*all_types, scenario, nodes, judged, options, observers);
   }
   Explored explore(const ExploreRequest& request) const;
   // Takes the steps of a path, each as JSON, as far as it is possible.
   Path retrace(ExploreRequest request, const std::vector<std::string>& steps) const;
   // Speaks the node protocol for the reference, or for a flaw, until the input ends.
-  void serve(const check::Flaw* flaw, std::istream& input, std::ostream& output) const;
+  void serve(const properties::Flaw* flaw, std::istream& input, std::ostream& output) const;
 };
 
 // With its reading, scenarios.txt and grading.txt. Throws UsageError that names a wrong line.
 Problem with_texts(Problem problem);
 
 // RF-SC5.10 is behind RF-SC5.9, and both are behind RF-SC5.
-void sort_by_id(std::vector<sim::Scenario>& scenarios);
+void sort_by_id(std::vector<simulator::Scenario>& scenarios);
 
 // By name or id (figure-8, RF-SC3); null if there is none.
-const sim::Scenario* find_scenario(const Problem& problem, std::string_view word);
+const simulator::Scenario* find_scenario(const Problem& problem, std::string_view word);
 // With or without the problem's name in front (commit-old-term, raft.commit-old-term).
-const check::Flaw* find_flaw(const Problem& problem, std::string_view word);
+const properties::Flaw* find_flaw(const Problem& problem, std::string_view word);
 const OwnVerb* find_own_verb(const Problem& problem, std::string_view name);
 const Alternative* find_alternative(const Problem& problem, std::string_view name);
-const search::Exploration* find_exploration(const Problem& problem, std::string_view name);
-const check::PropertyText* find_property(const Problem& problem, std::string_view id);
+const model_checker::Exploration* find_exploration(const Problem& problem, std::string_view name);
+const properties::PropertyText* find_property(const Problem& problem, std::string_view id);
 
 // Each throws UsageError that says what would be right.
-const sim::Scenario& scenario_named(const Problem& problem, std::string_view word);
+const simulator::Scenario& scenario_named(const Problem& problem, std::string_view word);
 const Alternative& alternative_named(const Problem& problem, std::string_view word);
-const check::PropertyText& property_named(const Problem& problem, std::string_view id);
+const properties::PropertyText& property_named(const Problem& problem, std::string_view id);
 
 // There must be one for each id.
-std::vector<check::Property> properties_named(const std::vector<check::Property>& all,
-                                              const std::vector<std::string_view>& ids);
+std::vector<properties::Property> properties_named(const std::vector<properties::Property>& all,
+                                                   const std::vector<std::string_view>& ids);
 
 // Of a flaw or an alternative; the reference's if the name is empty.
 Implementation implementation_of(const Problem& problem, std::string_view variant);
@@ -202,11 +204,12 @@ Implementation beside_given_parts(const Problem& problem, const Implementation& 
 
 // Who plays in the run that is asked for, and the ids of what is judged in it.
 Implementation implementation_of(const Problem& problem, const RunRequest& request);
-std::vector<std::string_view> judged_by(const Problem& problem, const sim::Scenario& scenario,
+std::vector<std::string_view> judged_by(const Problem& problem, const simulator::Scenario& scenario,
                                         const RunRequest& request);
 
 // What is judged in a run of this scenario whatever goes wrong in it: what it is about, and all
 // that must always hold. In the problem's order.
-std::vector<std::string_view> judged_in(const Problem& problem, const sim::Scenario& scenario);
+std::vector<std::string_view> judged_in(const Problem& problem,
+                                        const simulator::Scenario& scenario);
 
 }  // namespace dsys::problem

@@ -18,7 +18,7 @@ constexpr std::size_t runs_of_mishap = 60;
 // A scenario that is run once as it is, and again with each of these faults at each moment.
 struct Drill {
   std::string_view scenario;
-  std::vector<check::Mishap> mishaps = check::all_mishaps();
+  std::vector<fault_injection::Mishap> mishaps = fault_injection::all_mishaps();
   Duration time{};                    // that a fault lasts; 0: longer than anybody waits
   std::size_t most = runs_of_mishap;  // runs with each
   std::size_t pairs = 0;              // runs with two of them

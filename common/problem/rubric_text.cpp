@@ -15,12 +15,13 @@
 namespace dsys::problem {
 namespace {
 
-using check::Mishap;
+using fault_injection::Mishap;
 
 class RubricReader {
  public:
   explicit RubricReader(const Problem& problem) : problem_(problem) {
-    for (const Mishap one : check::all_mishaps()) faults_.push_back({to_string(one), {one}});
+    for (const Mishap one : fault_injection::all_mishaps())
+      faults_.push_back({to_string(one), {one}});
   }
 
   Rubric read(const std::vector<Statement>& lines) {
@@ -114,10 +115,11 @@ class RubricReader {
   }
 
   std::string_view scenario(std::string_view word) const {
-    return chosen_row("scenario", word, problem_.scenarios, &sim::Scenario::name).name;
+    return chosen_row("scenario", word, problem_.scenarios, &simulator::Scenario::name).name;
   }
   std::string_view exploration(std::string_view word) const {
-    return chosen_row("search", word, problem_.explorations, &search::Exploration::name).name;
+    return chosen_row("search", word, problem_.explorations, &model_checker::Exploration::name)
+        .name;
   }
   std::string_view property(std::string_view id) const { return property_named(problem_, id).id; }
 
@@ -132,7 +134,7 @@ class RubricReader {
   Rubric rubric_;
   std::vector<Faults> faults_{
       {"none", {}},
-      {"all", check::all_mishaps()},
+      {"all", fault_injection::all_mishaps()},
       {"messages", {Mishap::lost, Mishap::repeated, Mishap::late}},
       {"servers", {Mishap::crash, Mishap::power_loss, Mishap::blackout, Mishap::pause}}};
 };

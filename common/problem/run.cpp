@@ -14,7 +14,7 @@
 namespace dsys::problem {
 
 // If nothing is named, what the scenario says. Who promises less is judged by less.
-std::vector<std::string_view> judged_by(const Problem& problem, const sim::Scenario& scenario,
+std::vector<std::string_view> judged_by(const Problem& problem, const simulator::Scenario& scenario,
                                         const RunRequest& request) {
   auto ids = request.properties.empty() ? scenario.properties : request.properties;
   const Alternative* const other = find_alternative(problem, request.variant.value_or(""));
@@ -26,12 +26,12 @@ std::vector<std::string_view> judged_by(const Problem& problem, const sim::Scena
   return ids;
 }
 
-std::vector<check::Property> properties_named(const std::vector<check::Property>& all,
-                                              const std::vector<std::string_view>& ids) {
-  std::vector<check::Property> named;
+std::vector<properties::Property> properties_named(const std::vector<properties::Property>& all,
+                                                   const std::vector<std::string_view>& ids) {
+  std::vector<properties::Property> named;
   for (const std::string_view id : ids) {
-    const auto found = std::find_if(all.begin(), all.end(),
-                                    [&](const check::Property& one) { return one.text.id == id; });
+    const auto found = std::find_if(
+        all.begin(), all.end(), [&](const properties::Property& one) { return one.text.id == id; });
     DSYS_ASSERT(found != all.end());
     named.push_back(*found);
   }
@@ -41,7 +41,7 @@ std::vector<check::Property> properties_named(const std::vector<check::Property>
 Implementation implementation_of(const Problem& problem, std::string_view variant) {
   if (variant.empty()) return problem.reference;
   if (const Alternative* const other = find_alternative(problem, variant)) return other->nodes;
-  const check::Flaw* const found = find_flaw(problem, variant);
+  const properties::Flaw* const found = find_flaw(problem, variant);
   DSYS_ASSERT(found != nullptr);
   return found->implementation;
 }
@@ -54,16 +54,16 @@ Implementation beside_given_parts(const Problem& problem, const Implementation& 
 
 Implementation implementation_of(const Problem& problem, const RunRequest& request) {
   if (!request.program) return implementation_of(problem, request.variant.value_or(""));
-  return beside_given_parts(problem,
-                            bridge::process_implementation(request.program, *problem.all_types));
+  return beside_given_parts(
+      problem, node_protocol::process_implementation(request.program, *problem.all_types));
 }
 
 Recording Problem::run(const RunRequest& request) const {
-  const sim::Scenario& scenario = scenario_named(*this, request.scenario);
+  const simulator::Scenario& scenario = scenario_named(*this, request.scenario);
   const Implementation implementation = implementation_of(*this, request);
   const auto judged = properties_named(properties, judged_by(*this, scenario, request));
   trace::Recorder recorder(request.record);
-  check::EfficiencyMeter meter(mark_operation);
+  properties::EfficiencyMeter meter(mark_operation);
   std::vector<Observer*> observers;
   if (request.record != trace::Detail::nothing) observers.push_back(&recorder);
   if (request.observer != nullptr) observers.push_back(request.observer);
@@ -83,8 +83,9 @@ Recording Problem::run(const RunRequest& request) const {
   return recording;
 }
 
-void Problem::serve(const check::Flaw* flaw, std::istream& input, std::ostream& output) const {
-  bridge::serve(flaw == nullptr ? reference : flaw->implementation, *all_types, input, output);
+void Problem::serve(const properties::Flaw* flaw, std::istream& input, std::ostream& output) const {
+  node_protocol::serve(flaw == nullptr ? reference : flaw->implementation, *all_types, input,
+                       output);
 }
 
 }  // namespace dsys::problem

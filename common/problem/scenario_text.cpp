@@ -23,7 +23,7 @@
 namespace dsys::problem {
 namespace {
 
-using sim::Paragraph;
+using simulator::Paragraph;
 
 constexpr std::size_t lines_of_paragraph_max = 1000;
 constexpr std::size_t participants_max = 300;
@@ -109,11 +109,11 @@ const CastWord* find_word(const Casting& casting, std::string_view name) {
   return nullptr;
 }
 
-void check_takes_part(NodeId node, const Statement& line, const sim::Cast& cast) {
-  const auto is_it = [&](const sim::Participant& one) { return one.id == node; };
+void check_takes_part(NodeId node, const Statement& line, const simulator::Cast& cast) {
+  const auto is_it = [&](const simulator::Participant& one) { return one.id == node; };
   if (std::any_of(cast.begin(), cast.end(), is_it)) return;
   std::vector<std::string> names;
-  for (const sim::Participant& one : cast) names.push_back(to_string(one.id));
+  for (const simulator::Participant& one : cast) names.push_back(to_string(one.id));
   line.refuse(
       fmt::format("there is no node {}; one of {}", to_string(node), fmt::join(names, ", ")));
 }
@@ -124,7 +124,7 @@ class CastReader {
   CastReader(const Casting& casting, const Implementation& players, unsigned nodes)
       : casting_(casting), players_(players), nodes_(nodes) {}
 
-  sim::Cast read(std::span<const Statement> lines) {
+  simulator::Cast read(std::span<const Statement> lines) {
     const std::string complaint = attempt(lines);
     if (!complaint.empty()) {
       // The problem sees only the whole play. To blame is the line with which the complaint comes.
@@ -132,7 +132,7 @@ class CastReader {
       while (attempt(lines.first(count)) != complaint) ++count;
       lines[count - 1].refuse(complaint);
     }
-    sim::seat_peers(lines, cast_);
+    simulator::seat_peers(lines, cast_);
     for (const auto& [node, line] : named_) check_takes_part(node, *line, cast_);
     return std::move(cast_);
   }
@@ -162,20 +162,21 @@ class CastReader {
   const Casting& casting_;
   const Implementation& players_;
   unsigned nodes_;
-  sim::Cast cast_;
+  simulator::Cast cast_;
   std::map<NodeId, const Statement*> named_;
 };
 
 bool is_of_talk(const Statement& line) {
-  return is_among(line.word, sim::talk_words);
+  return is_among(line.word, simulator::talk_words);
 }
 
-sim::MakeCast cast_maker(const Problem& problem, const std::shared_ptr<const Paragraph>& lines) {
+simulator::MakeCast cast_maker(const Problem& problem,
+                               const std::shared_ptr<const Paragraph>& lines) {
   return [casting = problem.casting, types = problem.all_types, lines](
              const Implementation& players, unsigned nodes) {
-    sim::Cast cast = CastReader(*casting, players, nodes).read(*lines);
+    simulator::Cast cast = CastReader(*casting, players, nodes).read(*lines);
     if (std::any_of(lines->begin(), lines->end(), is_of_talk)) {
-      sim::hand_out_lines(*lines, *types, check::vocabulary_of(*types, cast, {}), cast);
+      simulator::hand_out_lines(*lines, *types, properties::vocabulary_of(*types, cast, {}), cast);
     }
     return cast;
   };
@@ -213,7 +214,7 @@ constexpr std::string_view run_form =
     ".length:1ms..60m .nodes:1..100 .fewest:1..100 .most:1..100 .loss:0..100 .duplicate:0..100 "
     ".reorder:0..100 .sync:..1m";
 
-sim::Delay delay_written(std::string_view word) {
+simulator::Delay delay_written(std::string_view word) {
   const bool is_mean = word.starts_with('~');
   const std::size_t dots = word.find("..");
   const bool is_range = dots != std::string_view::npos;
@@ -224,11 +225,11 @@ sim::Delay delay_written(std::string_view word) {
         "delay {}: must be a time above 0ms and up to 60s: 2ms, 1ms..10ms, or ~3ms on average",
         in_quotes(word)));
   }
-  if (is_mean) return sim::Delay::exponential(*low);
-  return is_range ? sim::Delay::uniform(*low, *high) : sim::Delay::fixed(*low);
+  if (is_mean) return simulator::Delay::exponential(*low);
+  return is_range ? simulator::Delay::uniform(*low, *high) : simulator::Delay::fixed(*low);
 }
 
-void take_run(std::string_view rest, RunLine& run, sim::Scenario& scenario) {
+void take_run(std::string_view rest, RunLine& run, simulator::Scenario& scenario) {
   Notation(rest, FieldForm(run_form)).read_rest(run);
   scenario.length = run.length;
   scenario.nodes = run.nodes;
@@ -250,7 +251,8 @@ bool is_step(const Problem& problem, const Statement& line) {
          find_word(*problem.casting, line.word) == nullptr;
 }
 
-void take_line(const Problem& problem, const Statement& line, RunLine& run, sim::Scenario& into) {
+void take_line(const Problem& problem, const Statement& line, RunLine& run,
+               simulator::Scenario& into) {
   if (line.word == "run") take_run(line.rest, run, into);
   if (line.word == "watch") into.look_for = line.rest;
   if (line.word == "judge") add_judged(problem, line.rest, into.properties);
@@ -261,7 +263,8 @@ void take_line(const Problem& problem, const Statement& line, RunLine& run, sim:
   if (is_step(problem, line)) into.script.push_back(line.text);
 }
 
-sim::Scenario scenario_written(const Problem& problem, sim::Scenario scenario, Paragraph lines) {
+simulator::Scenario scenario_written(const Problem& problem, simulator::Scenario scenario,
+                                     Paragraph lines) {
   const Heading head(lines[0]);
   scenario.name = head.name;
   scenario.id = head.id.empty() ? head.name : head.id;
@@ -283,10 +286,11 @@ void check_begins_step(const Problem& problem, std::string_view word) {
         fmt::format("{}: must be a time with its unit, such as 800ms or 1.5s", in_quotes(word)));
   }
   std::vector<std::string_view> known{"after", "when", "event"};
-  for (sim::FaultText fault : sim::fault_texts()) known.push_back(take_until(fault.form, ' '));
+  for (simulator::FaultText fault : simulator::fault_texts())
+    known.push_back(take_until(fault.form, ' '));
   if (is_among(word, known)) return;
   std::vector<std::string_view> others(scenario_words.begin(), scenario_words.end());
-  others.insert(others.end(), sim::talk_words.begin(), sim::talk_words.end());
+  others.insert(others.end(), simulator::talk_words.begin(), simulator::talk_words.end());
   for (const CastWord& one : problem.casting->words) others.push_back(one.name());
   known.insert(known.begin(), others.begin(), others.end());
   known.push_back(head_words[0]);
@@ -324,14 +328,14 @@ struct BoundsLine {
   std::uint32_t steps = 0;
   std::size_t in_flight = 0;
   std::vector<NodeId> alike{};
-  search::FaultBounds faults{};
+  model_checker::FaultBounds faults{};
   std::vector<TimerLine> timers{};
 };
 DSYS_DESCRIBE(BoundsLine, nodes, steps, in_flight, alike, faults, timers)
 
-search::Exploration search_written(const Problem& problem, Paragraph lines) {
+model_checker::Exploration search_written(const Problem& problem, Paragraph lines) {
   const Heading head(lines[0]);
-  search::Exploration search{.name = head.name, .title = head.title};
+  model_checker::Exploration search{.name = head.name, .title = head.title};
   BoundsLine bounds{search.nodes, search.depth, search.in_flight_most};
   for (const Statement& line : below_head(lines)) {
     if (line.word == "bounds") {
@@ -366,9 +370,9 @@ Repertory read_scenarios(const Problem& problem, std::string_view file, std::str
 }
 
 Repertory scenarios_among(const Problem& problem, const std::vector<Statement>& statements) {
-  sim::Scenario standard = problem.casting->standard;
+  simulator::Scenario standard = problem.casting->standard;
   standard.nodes_min = standard.nodes_max = standard.nodes;
-  standard.properties = check::ids_of(problem.properties, check::PropertyKind::always);
+  standard.properties = properties::ids_of(problem.properties, properties::PropertyKind::always);
   Repertory all;
   for (Paragraph& lines : paragraphs_of(statements)) {
     if (lines[0].word == "search") {
@@ -380,25 +384,25 @@ Repertory scenarios_among(const Problem& problem, const std::vector<Statement>& 
   return all;
 }
 
-void check_written(const Problem& problem, const sim::Scenario& scenario) {
+void check_written(const Problem& problem, const simulator::Scenario& scenario) {
   const auto lines = below_head(*scenario.source);
   // First: with a misspelt line somebody is missing from the cast.
   for (const Statement& line : lines) {
     if (is_step(problem, line)) line.blamed_for([&] { check_begins_step(problem, line.word); });
   }
   check_order_of_times(lines);
-  const sim::Vocabulary words = check::vocabulary_of(
+  const simulator::Vocabulary words = properties::vocabulary_of(
       *problem.all_types, scenario.cast(problem.reference, scenario.nodes), scenario.roles);
   for (const Statement& line : lines) {
     if (!is_step(problem, line)) continue;
-    line.blamed_for([&] { sim::check_words(sim::parse_step(line.text), words); });
+    line.blamed_for([&] { simulator::check_words(simulator::parse_step(line.text), words); });
   }
 }
 
-void check_written(const Problem& problem, const search::Exploration& exploration) {
+void check_written(const Problem& problem, const model_checker::Exploration& exploration) {
   const Statement& head = exploration.source->front();
-  const sim::Vocabulary words = check::vocabulary_of(*problem.all_types, {}, {});
-  for (const search::TimerBound& one : exploration.timers) {
+  const simulator::Vocabulary words = properties::vocabulary_of(*problem.all_types, {}, {});
+  for (const model_checker::TimerBound& one : exploration.timers) {
     if (words.timers.contains(std::string(one.type))) continue;
     head.refuse(fmt::format("there is no timer {}; `dsys {} help faults` has all",
                             in_quotes(one.type), problem.name));
@@ -409,7 +413,7 @@ void check_written(const Problem& problem, const search::Exploration& exploratio
   });
 }
 
-std::string scenario_text(const sim::Scenario& scenario) {
+std::string scenario_text(const simulator::Scenario& scenario) {
   std::string text(scenario.source->front().written);
   for (const Statement& line : below_head(*scenario.source))
     text.append("\n  ").append(line.written);

@@ -12,8 +12,8 @@
 namespace dsys::problem {
 
 struct Repertory {
-  std::vector<sim::Scenario> scenarios;
-  std::vector<search::Exploration> explorations;
+  std::vector<simulator::Scenario> scenarios;
+  std::vector<model_checker::Exploration> explorations;
 };
 
 // They point into the text and the file's name. Casts and scripts are read only when they are run,
@@ -22,10 +22,10 @@ Repertory read_scenarios(const Problem& problem, std::string_view file, std::str
 Repertory scenarios_among(const Problem& problem, const std::vector<Statement>& statements);
 
 // Whether its cast can be made, and its script names only what there is.
-void check_written(const Problem& problem, const sim::Scenario& scenario);
-void check_written(const Problem& problem, const search::Exploration& exploration);
+void check_written(const Problem& problem, const simulator::Scenario& scenario);
+void check_written(const Problem& problem, const model_checker::Exploration& exploration);
 
 // A file that has this scenario alone.
-std::string scenario_text(const sim::Scenario& scenario);
+std::string scenario_text(const simulator::Scenario& scenario);
 
 }  // namespace dsys::problem

@@ -2,7 +2,7 @@
 
 #include "common/core/encode.hpp"
 
-namespace dsys::check {
+namespace dsys::properties {
 
 void Roll::encode_to(std::string& out) const {
   encode(out, nodes_);
@@ -46,4 +46,4 @@ void Calm::rename(const Renaming& names) {
   up_.rename(names);
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

@@ -11,7 +11,7 @@
 #include <cstddef>
 #include <string>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 // What `map[key]` would be, of a map that must stay as it is, as those of facts must.
 template <typename AnyMap>
@@ -95,4 +95,4 @@ class Calm {
   Time since_{};
 };
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

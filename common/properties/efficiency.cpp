@@ -1,6 +1,6 @@
 #include "common/properties/efficiency.hpp"
 
-namespace dsys::check {
+namespace dsys::properties {
 
 void EfficiencyMeter::observe(const Event& event) {
   measured_.messages += event.kind == EventKind::send ? 1 : 0;
@@ -18,4 +18,4 @@ void EfficiencyMeter::observe(const Event& event) {
   }
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

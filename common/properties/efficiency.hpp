@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <map>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 enum class OperationMark : std::uint8_t { none, begins, ends };
 
@@ -42,4 +42,4 @@ class EfficiencyMeter final : public Observer {
   Efficiency measured_;
 };
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

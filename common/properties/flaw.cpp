@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-namespace dsys::check {
+namespace dsys::properties {
 namespace {
 
 class DatedNode final : public Node {
@@ -67,4 +67,4 @@ Implementation crooked(Implementation straight, char letter, Bend bend,
   });
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 // Under this scenario and seed, the flaw breaks this property.
 struct Exposure {
@@ -160,4 +160,4 @@ std::vector<Flaw> flaws_of(const std::vector<FlawRow<Rules>>& rows, NodeMaker<Co
   return flaws;
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <cstddef>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 double seconds_of(Duration duration) {
   return std::chrono::duration<double>(duration).count();
@@ -39,4 +39,4 @@ std::string Histogram::text() const {
                            count, sum);
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 double seconds_of(Duration duration);
 
@@ -36,4 +36,4 @@ struct Histogram {
   std::string text() const;
 };
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

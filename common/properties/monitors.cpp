@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 bool Listener::heeds(EventKind kind, Phase phase) const {
   const auto& [before, after, kinds] = interest_;
@@ -21,4 +21,4 @@ const void* Clerk::find(const void* type) const {
   return nullptr;
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

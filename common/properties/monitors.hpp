@@ -13,9 +13,9 @@
 //   };
 #pragma once
 
-#include "common/properties/struct_members.hpp"
 #include "common/core/encode.hpp"
 #include "common/core/rename.hpp"
+#include "common/properties/struct_members.hpp"
 #include "common/trace/event.hpp"
 
 #include <array>
@@ -30,7 +30,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 // Why a property is broken, or what was seen; none: it goes on.
 using Reason = std::optional<std::string>;
@@ -209,4 +209,4 @@ State& Clerk::add() {
   return holder->state;
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

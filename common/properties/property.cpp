@@ -9,7 +9,7 @@
 #include <tuple>
 #include <utility>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 std::string_view to_string(PropertyKind kind) {
   switch (kind) {
@@ -205,4 +205,4 @@ void Monitor::decide(const Listener* judge, std::string_view reason, std::uint64
   broken_ = broken_ || !is_sometimes;
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

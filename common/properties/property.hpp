@@ -11,8 +11,8 @@
 // stands beside the others so that none of them holds only because nothing happened.
 #pragma once
 
-#include "common/properties/monitors.hpp"
 #include "common/core/rename.hpp"
+#include "common/properties/monitors.hpp"
 #include "common/trace/event.hpp"
 
 #include <array>
@@ -24,7 +24,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 enum class PropertyKind : std::uint8_t { always, sometimes, eventually };
 
@@ -179,4 +179,4 @@ class Monitor final : public Observer {
   bool broken_ = false;
 };
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

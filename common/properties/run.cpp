@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-namespace dsys::check {
+namespace dsys::properties {
 namespace {
 
 bool names_node_under_test(const std::string& name) {
@@ -28,8 +28,8 @@ std::vector<std::string> others_among(const std::vector<std::string>& nodes) {
 }
 
 // The names of these types, each with those of its fields.
-sim::Vocabulary::Types words_of(std::span<const Type* const> types) {
-  sim::Vocabulary::Types words;
+simulator::Vocabulary::Types words_of(std::span<const Type* const> types) {
+  simulator::Vocabulary::Types words;
   for (const Type* const type : types) {
     auto& fields = words[std::string(type->name)];
     for_each_nested_field(Value{type, type->standard},
@@ -56,7 +56,7 @@ void check_absent(const std::vector<std::string>& absent, const std::vector<std:
 
 // Whom faults may be drawn for: the nodes under test, or if there are none, whoever is there
 // instead; but nobody who plays a fixed game.
-std::vector<std::string> drawable_among(const std::vector<sim::Participant>& participants,
+std::vector<std::string> drawable_among(const std::vector<simulator::Participant>& participants,
                                         bool has_nodes_under_test) {
   std::vector<std::string> drawable;
   for (const auto& one : participants) {
@@ -66,7 +66,7 @@ std::vector<std::string> drawable_among(const std::vector<sim::Participant>& par
   return drawable;
 }
 
-std::vector<NodeId> scripted_among(const std::vector<sim::Participant>& participants) {
+std::vector<NodeId> scripted_among(const std::vector<simulator::Participant>& participants) {
   std::vector<NodeId> scripted;
   for (const auto& one : participants) {
     if (one.is_scripted) scripted.push_back(one.id);
@@ -75,8 +75,8 @@ std::vector<NodeId> scripted_among(const std::vector<sim::Participant>& particip
 }
 
 // Gives those who take part.
-std::vector<NodeId> seat_all(const std::vector<sim::Participant>& participants,
-                             const std::vector<std::string>& absent, sim::World& world) {
+std::vector<NodeId> seat_all(const std::vector<simulator::Participant>& participants,
+                             const std::vector<std::string>& absent, simulator::World& world) {
   std::vector<NodeId> present;
   for (const auto& one : participants) {
     const bool is_absent = std::count(absent.begin(), absent.end(), to_string(one.id)) > 0;
@@ -88,14 +88,14 @@ std::vector<NodeId> seat_all(const std::vector<sim::Participant>& participants,
 
 // Steps as they are taken, and as text.
 struct DrawnScript {
-  std::vector<sim::Step> steps;
+  std::vector<simulator::Step> steps;
   std::vector<std::string> texts;
 };
 
 // Checked steps, with `random` ones drawn. Each list is one script.
 class ScriptDesk {
  public:
-  ScriptDesk(sim::Vocabulary vocabulary, std::vector<std::string> drawable, Duration length,
+  ScriptDesk(simulator::Vocabulary vocabulary, std::vector<std::string> drawable, Duration length,
              std::uint64_t seed)
       : vocabulary_(std::move(vocabulary)),
         drawable_(std::move(drawable)),
@@ -106,7 +106,7 @@ class ScriptDesk {
   const std::vector<std::string>& drawn() const { return drawn_; }
 
  private:
-  sim::Vocabulary vocabulary_;
+  simulator::Vocabulary vocabulary_;
   std::vector<std::string> drawable_;
   Duration length_;
   Random random_;
@@ -116,14 +116,14 @@ class ScriptDesk {
 DrawnScript ScriptDesk::draw(const std::vector<std::string>& script) {
   DrawnScript all;
   for (const std::string& text : script) {
-    sim::Step step = sim::parse_step(text);
-    sim::check_words(step, vocabulary_);
-    if (step.fault.kind != sim::FaultKind::random) {
+    simulator::Step step = simulator::parse_step(text);
+    simulator::check_words(step, vocabulary_);
+    if (step.fault.kind != simulator::FaultKind::random) {
       all.steps.push_back(std::move(step));
       all.texts.push_back(text);
       continue;
     }
-    for (sim::Step& drawn : sim::draw_faults(step.fault, drawable_, length_, random_)) {
+    for (simulator::Step& drawn : simulator::draw_faults(step.fault, drawable_, length_, random_)) {
       drawn_.push_back(drawn.fault.text);
       all.texts.push_back(drawn.fault.text);
       all.steps.push_back(std::move(drawn));
@@ -135,18 +135,19 @@ DrawnScript ScriptDesk::draw(const std::vector<std::string>& script) {
 // Ends a run once something is broken.
 class StopWhenBroken final : public Observer {
  public:
-  StopWhenBroken(const Monitor& monitor, sim::World& world) : monitor_(monitor), world_(world) {}
+  StopWhenBroken(const Monitor& monitor, simulator::World& world)
+      : monitor_(monitor), world_(world) {}
   void observe(const Event& /*event*/) override {
     if (monitor_.any_broken()) world_.stop();
   }
 
  private:
   const Monitor& monitor_;
-  sim::World& world_;
+  simulator::World& world_;
 };
 
 // Nothing if all nodes could go on to the end.
-std::optional<RunFailure> play(sim::World& world, Duration length, Stage* stage) {
+std::optional<RunFailure> play(simulator::World& world, Duration length, Stage* stage) {
   try {
     if (stage != nullptr) {
       stage->play(world, length);
@@ -165,10 +166,10 @@ std::optional<RunFailure> play(sim::World& world, Duration length, Stage* stage)
 
 }  // namespace
 
-sim::Vocabulary vocabulary_of(const ProtocolTypes& protocol,
-                              const std::vector<sim::Participant>& participants,
-                              const std::vector<std::string_view>& roles) {
-  sim::Vocabulary vocabulary;
+simulator::Vocabulary vocabulary_of(const ProtocolTypes& protocol,
+                                    const std::vector<simulator::Participant>& participants,
+                                    const std::vector<std::string_view>& roles) {
+  simulator::Vocabulary vocabulary;
   for (const auto& one : participants) vocabulary.nodes.push_back(to_string(one.id));
   vocabulary.roles.assign(roles.begin(), roles.end());
   vocabulary.messages = words_of(protocol.messages.types);
@@ -186,20 +187,20 @@ RunFailure failure_of(const NodeFailure& error) {
           .out_of_time = error.out_of_time};
 }
 
-RunResult run(const ProtocolTypes& protocol, const sim::Scenario& scenario,
+RunResult run(const ProtocolTypes& protocol, const simulator::Scenario& scenario,
               const Implementation& implementation, const std::vector<Property>& properties,
               const RunOptions& options, const std::vector<Observer*>& extra_observers) {
   const Duration length = options.length.value_or(scenario.length);
   auto participants = scenario.cast(implementation, options.nodes.value_or(scenario.nodes));
   if (options.stage != nullptr) options.stage->recast(participants);
-  sim::World world(
+  simulator::World world(
       {.seed = options.seed,
        .link = scenario.link,
        .sync_delay = scenario.sync_delay,
        .clients_connect = scenario.clients_connect,
        .inputs_max = inputs_per_second_max * static_cast<std::uint64_t>(1 + length / 1s),
        .track_roles = scenario.track_roles});
-  sim::Vocabulary vocabulary = vocabulary_of(protocol, participants, scenario.roles);
+  simulator::Vocabulary vocabulary = vocabulary_of(protocol, participants, scenario.roles);
   RunResult result{
       .is_in_real_time = options.stage != nullptr,
       .has_nodes_under_test = std::any_of(participants.begin(), participants.end(),
@@ -226,7 +227,7 @@ RunResult run(const ProtocolTypes& protocol, const sim::Scenario& scenario,
   for (Observer* const one : extra_observers) world.observe(*one);
   if (!properties.empty()) world.observe(monitor);
   if (options.stop_when_broken) world.observe(stopper);
-  PlaceFinder finder(scripted_among(participants));
+  fault_injection::PlaceFinder finder(scripted_among(participants));
   if (options.finds_places) world.observe(finder);
 
   result.failure = play(world, length, options.stage);
@@ -243,4 +244,4 @@ RunResult run(const ProtocolTypes& protocol, const sim::Scenario& scenario,
   return result;
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

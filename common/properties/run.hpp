@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 // What is known of a run before its first event.
 struct Outset {
@@ -30,8 +30,8 @@ class Stage {
   Stage& operator=(const Stage&) = delete;
   virtual ~Stage() = default;
 
-  virtual void recast(std::vector<sim::Participant>& cast) = 0;
-  virtual void play(sim::World& world, Duration length) = 0;  // which has not started yet
+  virtual void recast(std::vector<simulator::Participant>& cast) = 0;
+  virtual void play(simulator::World& world, Duration length) = 0;  // which has not started yet
 };
 
 struct RunOptions {
@@ -67,7 +67,7 @@ struct RunResult {
   Ending ending;
   bool is_in_real_time = false;
   std::uint64_t events = 0;
-  sim::WorldCounts counts;
+  simulator::WorldCounts counts;
   std::vector<std::string> drawn_faults;  // what `random` came to
   // What was run, with the drawn steps in place of each `random`: together with the number of
   // nodes, the length and the seed it gives this run again.
@@ -77,7 +77,7 @@ struct RunResult {
   bool has_nodes_under_test = false;
   // Who is not under test, the absent ones too: clients, or what the problem gives.
   std::vector<std::string> others{};
-  std::vector<Place> places{};  // if they were asked for
+  std::vector<fault_injection::Place> places{};  // if they were asked for
 
   bool any_broken() const {
     return std::any_of(verdicts.begin(), verdicts.end(),
@@ -87,16 +87,17 @@ struct RunResult {
 };
 
 // What the steps of a script may name.
-sim::Vocabulary vocabulary_of(const ProtocolTypes& protocol, const sim::Cast& participants,
-                              const std::vector<std::string_view>& roles);
+simulator::Vocabulary vocabulary_of(const ProtocolTypes& protocol,
+                                    const simulator::Cast& participants,
+                                    const std::vector<std::string_view>& roles);
 
 // A run that takes this many handler calls in a second of virtual time will not end by itself.
 constexpr std::uint64_t inputs_per_second_max = 20'000;
 
 // Throws UsageError for a fault, a client or a number of nodes that does not fit the scenario, or
 // for a word that the protocol does not have.
-RunResult run(const ProtocolTypes& protocol, const sim::Scenario& scenario,
+RunResult run(const ProtocolTypes& protocol, const simulator::Scenario& scenario,
               const Implementation& implementation, const std::vector<Property>& properties,
               const RunOptions& options, const std::vector<Observer*>& extra_observers = {});
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

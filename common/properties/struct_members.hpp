@@ -7,7 +7,7 @@
 #include <type_traits>
 #include <utility>
 
-namespace dsys::check::detail {
+namespace dsys::properties::detail {
 
 template <typename T, typename Other>
 concept OtherThan = !std::is_same_v<std::remove_const_t<T>, Other>;
@@ -80,4 +80,4 @@ auto own_members(Struct& value) {
   }
 }
 
-}  // namespace dsys::check::detail
+}  // namespace dsys::properties::detail

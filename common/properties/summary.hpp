@@ -5,11 +5,11 @@
 
 #include <string>
 
-namespace dsys::check {
+namespace dsys::properties {
 
 class Summary : public Observer {
  public:
   virtual std::string text() const = 0;
 };
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 // The node's time = since_node + (world time - since_world) * percent / 100
 struct Clock {
@@ -29,4 +29,4 @@ struct Clock {
   }
 };
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 enum class ItemKind : std::uint8_t { arrival, timer, synced, script };
 
@@ -49,4 +49,4 @@ class Queue {
   std::uint64_t last_number_ = 0;
 };
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 namespace {
 
 constexpr std::size_t talkers_max = 300;
@@ -201,4 +201,4 @@ void hand_out_lines(std::span<const Statement> lines, const ProtocolTypes& proto
   reader.hand_out();
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -9,7 +9,7 @@
 #include <span>
 #include <string_view>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 constexpr std::array<std::string_view, 3> talk_words{"peer", "at", "on"};
 
@@ -22,4 +22,4 @@ void seat_peers(std::span<const Statement> lines, Cast& cast);
 void hand_out_lines(std::span<const Statement> lines, const ProtocolTypes& protocol,
                     const Vocabulary& vocabulary, Cast& cast);
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -13,7 +13,7 @@
 #include <optional>
 #include <utility>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 namespace {
 
 struct FaultWord {
@@ -475,4 +475,4 @@ void check_words(const Step& step, const Vocabulary& vocabulary) {
   }
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

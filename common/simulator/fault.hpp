@@ -24,7 +24,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 enum class FaultKind : std::uint8_t {
   crash,
@@ -146,4 +146,4 @@ std::span<const std::string_view> drawable_kinds();
 std::vector<Step> draw_faults(const Fault& random_fault, std::span<const std::string> nodes,
                               Duration length, Random& random);
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <utility>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 Duration Delay::draw(Random& random) const {
   switch (kind) {
@@ -132,4 +132,4 @@ std::string link_phrase(const Fault& fault) {
   }
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 struct Delay {
   enum class Kind : std::uint8_t { fixed, uniform, exponential };
@@ -109,4 +109,4 @@ class Network {
 // What a fault does to a link, in words.
 std::string link_phrase(const Fault& fault);
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 namespace {
 
 // Each has a remedy.
@@ -80,4 +80,4 @@ std::vector<Step> draw_faults(const Fault& random_fault, std::span<const std::st
   return steps;
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

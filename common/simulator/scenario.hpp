@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 struct Participant {
   NodeId id{};
@@ -54,4 +54,4 @@ struct Scenario {
   std::string_view hint{};  // for whoever loses them
 };
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

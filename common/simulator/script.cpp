@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 namespace {
 
 std::int64_t number(const std::string& digits) {
@@ -57,4 +57,4 @@ bool is_meant_by(const Pattern& pattern, const Event& event) {
          is_named_by(pattern.node, event.node) && is_named_by(pattern.peer, event.peer);
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

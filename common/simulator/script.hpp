@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 struct Script {
   std::vector<Step> steps;
@@ -28,4 +28,4 @@ bool has_content(const Event& event, const Pattern& pattern);
 bool is_named_by(std::string_view word, NodeId node);
 bool is_meant_by(const Pattern& pattern, const Event& event);
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

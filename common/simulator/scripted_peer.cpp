@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 namespace {
 
 // The timer of a speaker. It belongs to no protocol, so it has a place that none has.
@@ -119,4 +119,4 @@ NodeFactory speaking(NodeFactory usual, std::vector<TalkLine> lines) {
   };
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 struct Deed {
   enum class Kind : std::uint8_t { sends, emits, writes, handles };
@@ -31,4 +31,4 @@ struct TalkLine {
 
 NodeFactory speaking(NodeFactory usual, std::vector<TalkLine> lines);
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

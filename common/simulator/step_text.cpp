@@ -10,7 +10,7 @@
 #include <sstream>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 namespace {
 
 std::size_t words_in(const Pattern& pattern) {
@@ -77,4 +77,4 @@ bool is_fault(std::string_view step) {
   return parse_step(step).fault.kind != FaultKind::say;
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 // A step in two: "when n1 emits BecameLeader" and "crash n1". Without a trigger it strikes at once.
 struct StepText {
@@ -26,4 +26,4 @@ std::optional<std::string> without_nodes(std::string_view step, std::span<const 
 // Whether it is a fault: a `say` only tells something to the reader.
 bool is_fault(std::string_view step);
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

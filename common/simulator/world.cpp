@@ -7,7 +7,7 @@
 #include <utility>
 #include <variant>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 // No run is as long, and no clock so slow that this would not fit.
 constexpr Duration longest_timer = 24h * 365;
@@ -298,4 +298,4 @@ void World::drain(Seat& seat) {
   }
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -14,9 +14,9 @@
 
 #include "common/core/node.hpp"
 #include "common/simulator/clock.hpp"
+#include "common/simulator/event_queue.hpp"
 #include "common/simulator/fault.hpp"
 #include "common/simulator/network.hpp"
-#include "common/simulator/event_queue.hpp"
 #include "common/simulator/script.hpp"
 #include "common/trace/event.hpp"
 
@@ -33,7 +33,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 // Which node plays which part now: {"leader": n2}. Only for faults that name a part.
 using Roles = std::map<std::string, NodeId, std::less<>>;
@@ -259,4 +259,4 @@ class World {
   std::array<std::vector<std::uint32_t>, 256> seat_of_;
 };
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 // --- Scripts ---
 
@@ -288,4 +288,4 @@ void World::change_direction(const Fault& fault, const std::string& from, const 
   }
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

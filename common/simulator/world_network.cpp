@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 
 // What has left travels on, even if a script fells the sender at this very event.
 void World::send(Seat& seat, NodeId to_id, SharedValue message) {
@@ -104,4 +104,4 @@ void World::arrive_again(const std::vector<std::uint32_t>& flights) {
   }
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

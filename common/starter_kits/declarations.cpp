@@ -18,9 +18,9 @@
 namespace dsys::starter_kits {
 namespace {
 
-using bridge::FieldType;
-using bridge::NamedType;
-using bridge::TypeGroup;
+using node_protocol::FieldType;
+using node_protocol::NamedType;
+using node_protocol::TypeGroup;
 
 // A call with more arguments than that is read by nobody.
 constexpr std::size_t fields_by_place_max = 6;
@@ -56,7 +56,7 @@ Json field_json(const Language& language, const FieldType& field) {
           {"blank", blank},
           {"unlike_zero", !blank && standard != 0 && standard != false},
           {"open", kind == TypeKind::list || kind == TypeKind::optional},
-          {"meaning", bridge::text_of(*field.holds)},
+          {"meaning", node_protocol::text_of(*field.holds)},
           {"nullable", may_be_null(*field.holds)}};
 }
 
@@ -117,7 +117,7 @@ Json names_in(const std::vector<TypeGroup>& protocol, std::initializer_list<cons
 Json groups_json(const Language& language, const std::vector<TypeGroup>& protocol) {
   Json groups = Json::array();
   Json enumerations = Json::array();
-  for (const Type* const one : bridge::enumerations_in(protocol)) {
+  for (const Type* const one : node_protocol::enumerations_in(protocol)) {
     enumerations.push_back(enumeration_json(language, *one));
   }
   if (!enumerations.empty()) {

@@ -45,12 +45,13 @@ constexpr std::array<StatementForm, 11> statement_forms{{
 
 class HandlersReader {
  public:
-  HandlersReader(const std::vector<bridge::TypeGroup>& protocol, std::set<std::string> languages)
+  HandlersReader(const std::vector<node_protocol::TypeGroup>& protocol,
+                 std::set<std::string> languages)
       : languages_(std::move(languages)) {
-    for (const bridge::TypeGroup& group : protocol) {
-      for (const bridge::NamedType& type : group.types) learn(group.name, type);
+    for (const node_protocol::TypeGroup& group : protocol) {
+      for (const node_protocol::NamedType& type : group.types) learn(group.name, type);
     }
-    for (const Type* const type : bridge::enumerations_in(protocol)) {
+    for (const Type* const type : node_protocol::enumerations_in(protocol)) {
       for (const Enumerator& one : type->enumerators) {
         learn_enumerator(std::string(type->name), std::string(one.name));
       }
@@ -86,9 +87,9 @@ class HandlersReader {
     refuse(fmt::format("{} is no {}; there are {}", in_quotes(word), what, fmt::join(known, ", ")));
   }
 
-  void learn(const std::string& group, const bridge::NamedType& type) {
+  void learn(const std::string& group, const node_protocol::NamedType& type) {
     handlers_.groups.emplace(type.name, group);
-    for (const bridge::FieldType& field : type.fields) {
+    for (const node_protocol::FieldType& field : type.fields) {
       members_[group == "config" ? group : type.name].insert(field.name);
     }
     if (group == "messages" || group == "timers") arriving_.insert(type.name);
@@ -219,7 +220,7 @@ class HandlersReader {
 
 }  // namespace
 
-Handlers read_handlers(std::string_view text, const std::vector<bridge::TypeGroup>& protocol,
+Handlers read_handlers(std::string_view text, const std::vector<node_protocol::TypeGroup>& protocol,
                        const std::set<std::string>& languages) {
   return HandlersReader(protocol, languages).read(text);
 }

@@ -32,7 +32,7 @@ struct Handlers {
 };
 
 // Throws UsageError: "handlers.txt:12: " and what is wrong there.
-Handlers read_handlers(std::string_view text, const std::vector<bridge::TypeGroup>& protocol,
+Handlers read_handlers(std::string_view text, const std::vector<node_protocol::TypeGroup>& protocol,
                        const std::set<std::string>& languages);
 
 // A type is a word and the types inside it: map text list node.

@@ -27,13 +27,13 @@ constexpr std::size_t kit_size_max = 1U << 20U;
 constexpr std::size_t shown_command_max = 55;  // beside it stands the time, within 80 columns
 
 // Compilers are larger than programs, and slower.
-constexpr bridge::Limits build_limits{.answer_time = 10min,
-                                      .starved_max = 60min,
-                                      .memory_max = 8'000'000'000,
-                                      .file_size_max = 4'000'000'000,
-                                      .open_files_max = 4096,
-                                      .processes_max = 512,
-                                      .time_to_tidy = 1s};
+constexpr node_protocol::Limits build_limits{.answer_time = 10min,
+                                             .starved_max = 60min,
+                                             .memory_max = 8'000'000'000,
+                                             .file_size_max = 4'000'000'000,
+                                             .open_files_max = 4096,
+                                             .processes_max = 512,
+                                             .time_to_tidy = 1s};
 
 constexpr std::string_view example_kit =
     R"({"problem":"raft","build":[["c++","-o","node","node.cpp"]],"run":["./node"]})";
@@ -91,15 +91,16 @@ namespace {
 
 // Runs the build commands. The output of the first that fails; none: all is built.
 std::optional<std::string> build_kit(const Kit& kit) {
-  screen::ProgressBar bar("building");
+  terminal::ProgressBar bar("building");
   for (const WordList& words : kit.build) {
     const std::string command = shell_join(words);
     try {
-      bridge::Program build({.words = command + " 2>&1", .directory = kit.directory}, build_limits);
-      const bridge::Program::Finished finished =
+      node_protocol::Program build({.words = command + " 2>&1", .directory = kit.directory},
+                                   build_limits);
+      const node_protocol::Program::Finished finished =
           build.finish([&] { bar.say_with_time(printable_line(command, shown_command_max)); });
       if (finished.status != 0) return command + "\n" + printable(finished.output);
-    } catch (const bridge::ProgramError& error) {
+    } catch (const node_protocol::ProgramError& error) {
       return fmt::format("{}\nIt {}.", command, error.what());
     }
   }
@@ -126,8 +127,8 @@ bool is_by_product(std::string_view name) {
   return begins('.') || name == "__pycache__" || is_of_emacs || is_of_vim || is_copy;
 }
 
-void print_complaint(const BuiltProgram& program, screen::Terminal& terminal) {
-  terminal.line(terminal.styled(screen::Style::bad, "It does not build:"));
+void print_complaint(const BuiltProgram& program, terminal::Terminal& terminal) {
+  terminal.line(terminal.styled(terminal::Style::bad, "It does not build:"));
   terminal.line(*program.complaint);
 }
 

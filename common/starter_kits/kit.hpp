@@ -40,6 +40,6 @@ BuiltProgram built_program(const problem::Problem& problem, const std::string& d
 // Whether a file or folder of this name is what editors and interpreters leave beside the sources.
 bool is_by_product(std::string_view name);
 
-void print_complaint(const BuiltProgram& program, screen::Terminal& terminal);
+void print_complaint(const BuiltProgram& program, terminal::Terminal& terminal);
 
 }  // namespace dsys::starter_kits

@@ -157,7 +157,7 @@ std::set<std::string> kit_languages() {
 }
 
 void start_kit(const problem::Problem& problem, const StartOptions& options,
-               screen::Terminal& terminal) {
+               terminal::Terminal& terminal) {
   const std::set<std::string> languages = kit_languages();
   if (!languages.contains(options.language)) {
     throw UsageError(

@@ -20,6 +20,6 @@ std::set<std::string> kit_languages();
 
 // Writes a kit into a new folder and lists its files. Throws UsageError instead of overwriting.
 void start_kit(const problem::Problem& problem, const StartOptions& options,
-               screen::Terminal& terminal);
+               terminal::Terminal& terminal);
 
 }  // namespace dsys::starter_kits

@@ -44,11 +44,12 @@ class FirstFileValues {
   }
 
  private:
-  void add_protocol(const std::vector<bridge::TypeGroup>& protocol) {
+  void add_protocol(const std::vector<node_protocol::TypeGroup>& protocol) {
     std::set<std::string> declared;
-    for (const Type* const one : bridge::enumerations_in(protocol)) declared.emplace(one->name);
-    for (const bridge::TypeGroup& group : protocol) {
-      for (const bridge::NamedType& type : group.types) {
+    for (const Type* const one : node_protocol::enumerations_in(protocol))
+      declared.emplace(one->name);
+    for (const node_protocol::TypeGroup& group : protocol) {
+      for (const node_protocol::NamedType& type : group.types) {
         if (group.name == "config") values_["config"] = type.name;
         if (group.name != "config") declared.insert(type.name);
         if (group.name != "records") continue;

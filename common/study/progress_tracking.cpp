@@ -32,7 +32,7 @@ namespace {
 // An interview notes each of its parts.
 void complain_once(const std::string& line) {
   static std::set<std::string> told;
-  if (told.insert(line).second) screen::complain(line);
+  if (told.insert(line).second) terminal::complain(line);
 }
 
 std::vector<std::string> unread_heads(const problem::Problem& problem,
@@ -78,12 +78,12 @@ std::int64_t today() {
 
 study::Progress known_progress() {
   const auto path = study::progress_path();
-  return path ? study::read_progress(*path, screen::complain) : study::Progress{};
+  return path ? study::read_progress(*path, terminal::complain) : study::Progress{};
 }
 
 std::vector<std::string> heads_of(const problem::Problem& problem) {
   std::vector<std::string> heads;
-  for (const screen::Section& section : screen::sections_of(problem.reading)) {
+  for (const terminal::Section& section : terminal::sections_of(problem.reading)) {
     heads.emplace_back(section.head);
   }
   return heads;

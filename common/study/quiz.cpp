@@ -204,7 +204,7 @@ std::vector<Question> read_quiz(const QuizFile& file) {
   const Place whole{.file = file.name};
   const Json json = parsed(whole, file.text);
   if (!json.is_array() || json.empty()) refuse(whole, "must be a list of questions");
-  const std::vector<screen::Section> sections = screen::sections_of(file.reading);
+  const std::vector<terminal::Section> sections = terminal::sections_of(file.reading);
   std::vector<Question> questions;
   for (const Json& one : json) {
     const Place place{.file = file.name, .number = questions.size() + 1};
@@ -212,7 +212,7 @@ std::vector<Question> read_quiz(const QuizFile& file) {
     const std::string& section = questions.back().section;
     const bool is_head =
         std::any_of(sections.begin(), sections.end(),
-                    [&](const screen::Section& each) { return each.head == section; });
+                    [&](const terminal::Section& each) { return each.head == section; });
     if (is_head) continue;
     refuse(place,
            fmt::format("\"section\" {} is no `## ` head of the reading", in_quotes(section)));

@@ -6,7 +6,7 @@
 #include <cmath>
 #include <utility>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 Chart::Chart(std::vector<std::string> labels, std::size_t column_width)
     : labels_(std::move(labels)),
@@ -38,4 +38,4 @@ void Chart::show(const std::function<std::string(double place)>& label, Terminal
   terminal.line(fmt::format("{:>8}   {}", "", below));
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 class Chart {
  public:
@@ -30,4 +30,4 @@ class Chart {
   std::vector<std::string> lines_;
 };
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

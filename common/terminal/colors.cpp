@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 std::string in_own_colour(const Terminal& terminal, std::size_t place, std::string_view text) {
   // Of the 256: legible on dark and on light ground, and neither the red of a violation nor the
@@ -38,4 +38,4 @@ std::string in_own_colour(const Terminal& terminal, NodeId node, std::string_vie
   return in_own_colour(terminal, place, text);
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 using Lines = std::vector<std::string>;
@@ -166,4 +166,4 @@ std::vector<std::string> render_markdown(std::string_view text, const MarkdownOp
   return block_lines(read_markdown(text), room, options);
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

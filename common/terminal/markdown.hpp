@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 struct MarkdownOptions {
   // In display columns, at least 20. Prose uses at most 100.
@@ -24,4 +24,4 @@ struct MarkdownOptions {
 // Lines without a line end. Only lines of code may be wider than asked: code is never changed.
 std::vector<std::string> render_markdown(std::string_view text, const MarkdownOptions& options);
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 std::vector<Section> sections_of(std::string_view reading) {
   constexpr std::string_view head_mark = "## ";
@@ -25,4 +25,4 @@ std::vector<Section> sections_of(std::string_view reading) {
   return sections;
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

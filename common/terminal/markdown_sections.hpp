@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 struct Section {
   std::string_view head;
@@ -14,4 +14,4 @@ struct Section {
 // In their order. What looks like a head within a block of code is none.
 std::vector<Section> sections_of(std::string_view reading);
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 using Lines = std::vector<std::string>;
@@ -181,4 +181,4 @@ std::vector<std::string> table_lines(const Block& table, std::size_t width,
   return grid_lines(table, {.widths = widened(words, whole, space)}, options);
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 std::vector<std::string> table_lines(const Block& table, std::size_t width,
                                      const MarkdownOptions& options);
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

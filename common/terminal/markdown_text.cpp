@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 std::vector<StyledText> wrap_inline(std::vector<Span> text, std::size_t width, LongWords long_words,
@@ -49,4 +49,4 @@ std::size_t columns_of_longest_word(const std::vector<Span>& text, const Markdow
   return longest;
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

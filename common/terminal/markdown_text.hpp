@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 struct TextLine {
   std::string text;         // with its styles applied
@@ -29,4 +29,4 @@ std::vector<TextLine> wrapped(const std::vector<Span>& text, std::size_t width,
 
 std::size_t columns_of_longest_word(const std::vector<Span>& text, const MarkdownOptions& options);
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

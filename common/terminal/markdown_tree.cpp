@@ -10,7 +10,7 @@
 #include <optional>
 #include <utility>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 // --- What cmark-gfm has read ---
@@ -193,4 +193,4 @@ Block read_markdown(std::string_view text) {
   return document;
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

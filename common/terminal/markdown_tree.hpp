@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 enum class BlockKind : std::uint8_t {
   document,
@@ -42,4 +42,4 @@ struct Block {
 // Never fails: any text is some Markdown.
 Block read_markdown(std::string_view text);
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -2,7 +2,7 @@
 
 #include "common/core/error.hpp"
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 void check_files_differ(const std::vector<NamedFile>& written) {
   namespace files = std::filesystem;
@@ -31,4 +31,4 @@ void write_report(std::string_view option, const std::string& path, const std::s
   file.finish();
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -1,7 +1,7 @@
 // Output files that a command-line option names.
 #pragma once
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 struct NamedFile {
   std::string_view option;
@@ -17,4 +17,4 @@ void check_file_name(std::string_view option, const std::string& name, std::stri
 // Writes the text and a newline to the file. Throws UsageError, which names the option, on failure.
 void write_report(std::string_view option, const std::string& path, const std::string& text);
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

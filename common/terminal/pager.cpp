@@ -13,7 +13,7 @@
 #include <cstdlib>
 #include <string_view>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 constexpr std::size_t pipe_size = 4096;
@@ -62,4 +62,4 @@ std::optional<std::size_t> shown_in_pager(const std::string& text) {
   return taken == text.size() ? taken : taken - std::min(taken, read_ahead);
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

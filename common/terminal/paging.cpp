@@ -11,7 +11,7 @@
 #include <cstdlib>
 #include <exception>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 constexpr std::size_t held_max = 1U << 22U;
@@ -57,4 +57,4 @@ void Paging::let_through() {
   (void)std::fflush(stdout);
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 class Terminal;
 
@@ -28,4 +28,4 @@ class Paging {
   std::string held_;
 };
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -10,7 +10,7 @@
 
 #include <unistd.h>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 std::string gauge(double share, std::size_t width) {
@@ -80,4 +80,4 @@ void ProgressBar::say(const std::string& how_far) {
   if (is_due()) draw(": " + how_far);
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

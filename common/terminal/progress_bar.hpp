@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <string>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 // "about 41 min left", when this share of the work has taken so many seconds.
 std::string time_left(double share, double seconds);
@@ -42,4 +42,4 @@ class ProgressBar {
   std::chrono::steady_clock::time_point latest_;
 };
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

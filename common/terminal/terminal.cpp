@@ -20,7 +20,7 @@
 #include <fstream>
 #include <iterator>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 constexpr std::size_t buffer_max = 1U << 16U;
@@ -198,4 +198,4 @@ std::string printed(const std::function<void(Terminal& terminal)>& print) {
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 enum class Style : std::uint8_t { plain, strong, faint, good, bad, fault, node, emphasis, link };
 
@@ -73,4 +73,4 @@ void complain(std::string_view line);
 // temporary file can be created.
 std::string printed(const std::function<void(Terminal& terminal)>& print);
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

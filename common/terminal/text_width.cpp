@@ -4,7 +4,7 @@
 
 #include <utf8proc.h>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 // The text starts with the first byte of a non-ASCII character.
@@ -34,4 +34,4 @@ std::size_t columns_of(std::string_view text) {
   return columns;
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

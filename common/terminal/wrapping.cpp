@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 struct Word {
@@ -192,4 +192,4 @@ std::string fitted(std::string_view text, std::size_t width) {
   return out + fitted_line(text, width);
 }
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 
 enum class TextStyle : std::uint8_t { plain, title, head, strong, emphasis, code, link, faint };
 
@@ -62,4 +62,4 @@ std::vector<std::string> styled_lines_within(std::string_view text, std::size_t 
 // below its last table column, or below its first word. Words are never split.
 std::string fitted(std::string_view text, std::size_t width);
 
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

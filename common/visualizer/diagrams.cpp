@@ -24,7 +24,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
 // One end of what is drawn: a time, or a step as the page counts them. Neither: it is open.
@@ -36,7 +36,7 @@ struct Edge {
 Edge edge_of(std::string_view option, const std::string& word) {
   if (word.empty()) return {};
   if (std::all_of(word.begin(), word.end(), is_digit)) {
-    return {.step = parse_whole(option, word, 1, page::frames_max)};
+    return {.step = parse_whole(option, word, 1, visualizer::frames_max)};
   }
   const std::optional<Time> time = parse_duration(word);
   if (time && *time >= 0ns) return {.time = time};
@@ -46,15 +46,15 @@ Edge edge_of(std::string_view option, const std::string& word) {
 }
 
 // A time means its whole millisecond, as which it is shown.
-page::Cut cut_of(const Pictures& pictures, const page::Film& film) {
+visualizer::Cut cut_of(const Pictures& pictures, const visualizer::Film& film) {
   const Edge from = edge_of("--from", pictures.from);
   const Edge to = edge_of("--to", pictures.to);
   if (!film.has_clock && (from.time || to.time)) {
     throw UsageError(
         "--from and --to: this way through a search has no clock; name steps, such as 3");
   }
-  const std::vector<std::size_t> rows = page::rows_of(film, pictures.detail);
-  page::Cut cut{.first = film.frames.size(), .end = 0};
+  const std::vector<std::size_t> rows = visualizer::rows_of(film, pictures.detail);
+  visualizer::Cut cut{.first = film.frames.size(), .end = 0};
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const Time time = film.frames[rows[i]].entry.time;
     const bool is_early = i + 1 < from.step || (from.time && time < *from.time);
@@ -75,12 +75,12 @@ page::Cut cut_of(const Pictures& pictures, const page::Film& film) {
 
 }  // namespace
 
-void Pictures::settle(bool json, story::TraceForm form) {
-  screen::check_file_name("--html", html, "run.html");
-  screen::check_file_name("--svg", svg, "run.svg");
-  is_beside_json = json || form == story::TraceForm::json;
-  if (form == story::TraceForm::messages || form == story::TraceForm::all)
-    detail = story::detail_of(form);
+void Pictures::settle(bool json, narration::TraceForm form) {
+  terminal::check_file_name("--html", html, "run.html");
+  terminal::check_file_name("--svg", svg, "run.svg");
+  is_beside_json = json || form == narration::TraceForm::json;
+  if (form == narration::TraceForm::messages || form == narration::TraceForm::all)
+    detail = narration::detail_of(form);
   if (mermaid && shiviz) throw UsageError("--mermaid and --shiviz: each is printed; give one");
   if (are_printed() && is_beside_json) {
     throw UsageError(fmt::format("--{}: is printed, as JSON and metrics are; give one", option()));
@@ -91,14 +91,14 @@ void Pictures::settle(bool json, story::TraceForm form) {
   }
   (void)edge_of("--from", from);
   (void)edge_of("--to", to);
-  screen::check_files_differ({{"--html", html}, {"--svg", svg}});
+  terminal::check_files_differ({{"--html", html}, {"--svg", svg}});
   for (const std::string_view ending : {".png", ".jpg", ".jpeg", ".gif", ".pdf"}) {
     if (!svg.ends_with(ending)) continue;
     throw UsageError(fmt::format("--svg {}: the picture is an SVG; give a name such as run.svg",
                                  in_quotes(svg)));
   }
-  if (!html.empty()) (void)screen::Terminal("--html", html);
-  if (!svg.empty()) (void)screen::Terminal("--svg", svg);
+  if (!html.empty()) (void)terminal::Terminal("--html", html);
+  if (!svg.empty()) (void)terminal::Terminal("--svg", svg);
 }
 
 std::string_view Pictures::option() const {
@@ -106,24 +106,24 @@ std::string_view Pictures::option() const {
   return html.empty() ? "svg" : "html";
 }
 
-void Pictures::draw(const page::Album& album, screen::Terminal& terminal) const {
+void Pictures::draw(const visualizer::Album& album, terminal::Terminal& terminal) const {
   if (!are_wanted()) return;
-  if (!html.empty()) screen::write_report("--html", html, page::html_of(album));
+  if (!html.empty()) terminal::write_report("--html", html, visualizer::html_of(album));
   // A file of an earlier day is not left to pass for today's.
-  const page::Film nothing{
+  const visualizer::Film nothing{
       .frames = {
           {.entry = {.kind = EventKind::fault}, .sentence = album.if_empty, .is_told = true}}};
-  page::Still still{.title = album.title, .film = &nothing, .detail = detail};
+  visualizer::Still still{.title = album.title, .film = &nothing, .detail = detail};
   if (!album.sights.empty()) {
-    const page::Sight& first = album.sights[0];
+    const visualizer::Sight& first = album.sights[0];
     still.title = first.caption.empty() ? first.title : first.caption;
     still.premise = first.premise;
     still.film = &first.films.front();
     still.cut = cut_of(*this, *still.film);
   }
-  if (!svg.empty()) screen::write_report("--svg", svg, page::svg_of(still));
-  if (mermaid) terminal.part(page::mermaid_of(still) + '\n');
-  if (shiviz) terminal.part(page::shiviz_of(still) + '\n');
+  if (!svg.empty()) terminal::write_report("--svg", svg, visualizer::svg_of(still));
+  if (mermaid) terminal.part(visualizer::mermaid_of(still) + '\n');
+  if (shiviz) terminal.part(visualizer::shiviz_of(still) + '\n');
   if (are_printed() || is_beside_json) return;
   const std::size_t runs = album.sights.size();
   if (!html.empty()) {
@@ -136,17 +136,17 @@ void Pictures::draw(const page::Album& album, screen::Terminal& terminal) const 
   }
 }
 
-int Pictures::draw(const problem::Problem& problem, page::Sight sight,
-                   screen::Terminal& terminal) const {
-  page::Album album{.title = fmt::format("dsys {}: {}", problem.name, sight.title)};
+int Pictures::draw(const problem::Problem& problem, visualizer::Sight sight,
+                   terminal::Terminal& terminal) const {
+  visualizer::Album album{.title = fmt::format("dsys {}: {}", problem.name, sight.title)};
   album.sights.push_back(std::move(sight));
   draw(album, terminal);
-  const page::Film& film = album.sights[0].films[0];
+  const visualizer::Film& film = album.sights[0].films[0];
   if (!are_printed() && !is_beside_json) terminal.paragraph(printable(film.point));
   return film.is_broken ? exit_violation : exit_fine;
 }
 
-Report::Report(const Pictures& pictures, screen::Terminal& terminal) : terminal_(terminal) {
+Report::Report(const Pictures& pictures, terminal::Terminal& terminal) : terminal_(terminal) {
   if (pictures.are_printed()) nowhere_.emplace(fmt::format("--{}", pictures.option()), "/dev/null");
 }
 
@@ -155,10 +155,11 @@ std::string tab_name(const problem::ImplementationChoice& choice) {
   return choice.flaw != nullptr ? "the flaw" : choice.text();
 }
 
-page::Sight sight_of_run(const problem::Problem& problem,
-                         const problem::ImplementationChoice& choice, const story::RunSpec& options,
-                         const std::vector<std::string_view>& properties) {
-  const sim::Scenario& scenario = scenario_named(problem, options.scenario);
+visualizer::Sight sight_of_run(const problem::Problem& problem,
+                               const problem::ImplementationChoice& choice,
+                               const narration::RunSpec& options,
+                               const std::vector<std::string_view>& properties) {
+  const simulator::Scenario& scenario = scenario_named(problem, options.scenario);
   problem::check_nodes(scenario, options.run.nodes);
   problem::RunRequest request{
       .scenario = options.scenario, .properties = properties, .options = options.run};
@@ -167,14 +168,15 @@ page::Sight sight_of_run(const problem::Problem& problem,
           .about = fmt::format("Scenario {}, seed {}, {}.{}{}", scenario.name, options.run.seed,
                                choice.text(),
                                scenario.look_for.empty() ? "" : " Watch: ", scenario.look_for),
-          .command = "dsys " + story::command_words(problem, options),
-          .films = page::films_of_run(problem, request, tab_name(choice))};
+          .command = "dsys " + narration::command_words(problem, options),
+          .films = visualizer::films_of_run(problem, request, tab_name(choice))};
 }
 
-page::Sight sight_of_way(const problem::Problem& problem,
-                         const problem::ImplementationChoice& choice,
-                         problem::ExploreRequest request, const std::vector<std::string>& steps) {
-  const search::Exploration& exploration = *find_exploration(problem, request.exploration);
+visualizer::Sight sight_of_way(const problem::Problem& problem,
+                               const problem::ImplementationChoice& choice,
+                               problem::ExploreRequest request,
+                               const std::vector<std::string>& steps) {
+  const model_checker::Exploration& exploration = *find_exploration(problem, request.exploration);
   choice.play_in(request);
   return {.title = fmt::format("{}: search {}", problem.title, exploration.name),
           .about = fmt::format("With {}: {}. The numbers on the left count the moves of the "
@@ -182,7 +184,7 @@ page::Sight sight_of_way(const problem::Problem& problem,
                                choice.text(), exploration.title),
           .command = fmt::format("dsys {} check --explore {} --impl {}", problem.name,
                                  exploration.name, shell_quote(choice.word())),
-          .films = page::films_of_way(problem, request, steps, tab_name(choice))};
+          .films = visualizer::films_of_way(problem, request, steps, tab_name(choice))};
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 // As they are asked for.
 struct Pictures {
@@ -27,7 +27,7 @@ struct Pictures {
   bool is_beside_json = false;                  // then nothing is said of them
 
   // Before the work. Throws UsageError for what does not go together, or cannot be written.
-  void settle(bool json, story::TraceForm form = story::TraceForm::story);
+  void settle(bool json, narration::TraceForm form = narration::TraceForm::story);
 
   bool are_printed() const { return mermaid || shiviz; }
   bool are_wanted() const { return are_printed() || !html.empty() || !svg.empty(); }
@@ -35,32 +35,35 @@ struct Pictures {
   std::string_view option() const;  // one that was given, without its dashes
 
   // The page has all sights, the other forms the first run of the first.
-  void draw(const page::Album& album, screen::Terminal& terminal) const;
+  void draw(const visualizer::Album& album, terminal::Terminal& terminal) const;
 
   // The same of a verb's one sight. Gives the exit status of its run.
-  int draw(const problem::Problem& problem, page::Sight sight, screen::Terminal& terminal) const;
+  int draw(const problem::Problem& problem, visualizer::Sight sight,
+           terminal::Terminal& terminal) const;
 };
 
 // Where a verb's own words go: nowhere, if a diagram is printed in their place.
 class Report {
  public:
-  Report(const Pictures& pictures, screen::Terminal& terminal);
-  screen::Terminal& terminal() { return nowhere_ ? *nowhere_ : terminal_; }
+  Report(const Pictures& pictures, terminal::Terminal& terminal);
+  terminal::Terminal& terminal() { return nowhere_ ? *nowhere_ : terminal_; }
 
  private:
-  screen::Terminal& terminal_;
-  std::optional<screen::Terminal> nowhere_;
+  terminal::Terminal& terminal_;
+  std::optional<terminal::Terminal> nowhere_;
 };
 
 // "the flaw", "your program": short enough for a tab.
 std::string tab_name(const problem::ImplementationChoice& choice);
 
 // Judged by these properties; none: by those of its scenario.
-page::Sight sight_of_run(const problem::Problem& problem,
-                         const problem::ImplementationChoice& choice, const story::RunSpec& options,
-                         const std::vector<std::string_view>& properties = {});
-page::Sight sight_of_way(const problem::Problem& problem,
-                         const problem::ImplementationChoice& choice,
-                         problem::ExploreRequest request, const std::vector<std::string>& steps);
+visualizer::Sight sight_of_run(const problem::Problem& problem,
+                               const problem::ImplementationChoice& choice,
+                               const narration::RunSpec& options,
+                               const std::vector<std::string_view>& properties = {});
+visualizer::Sight sight_of_way(const problem::Problem& problem,
+                               const problem::ImplementationChoice& choice,
+                               problem::ExploreRequest request,
+                               const std::vector<std::string>& steps);
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

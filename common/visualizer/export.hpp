@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 // What page.js shows. `game` is a JSON object for play.js, or null.
 Json album_json(const Album& album, const Json& game = Json());
@@ -29,4 +29,4 @@ std::string svg_of(const Still& still);
 std::string mermaid_of(const Still& still);  // a sequence diagram
 std::string shiviz_of(const Still& still);   // a log with vector clocks, behind its pattern
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

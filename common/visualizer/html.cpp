@@ -16,7 +16,7 @@
 #include <string_view>
 #include <utility>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 extern const std::span<const EmbeddedFile> embedded_files;
 
@@ -158,4 +158,4 @@ std::string html_of(const Album& album, const Json& game) {
   return out.append(rest);
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <utility>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
 constexpr std::size_t neighbours = 40;  // in the order of the arrows; those beyond lie elsewhere
@@ -76,4 +76,4 @@ Stroke Labels::place(std::size_t arrow, std::size_t letters) {
   return placed_.emplace_back(best);
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 struct Spot {
   double x = 0;
@@ -34,4 +34,4 @@ class Labels {
   std::vector<Stroke> placed_{};
 };
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
 bool has_row(const Frame& frame, trace::Detail detail) {
@@ -224,4 +224,4 @@ std::string when_text(const Film& film, const Frame& frame) {
   return count == 0 ? "" : std::to_string(count);
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

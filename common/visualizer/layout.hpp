@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 struct Arrow {
   enum class Fate : std::uint8_t { arrives, is_lost, is_under_way };
@@ -57,4 +57,4 @@ Layout layout_of(const Film& film, trace::Detail detail, Cut cut = {});
 // "524ms"; in a search the step, and nothing in its opening.
 std::string when_text(const Film& film, const Frame& frame);
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

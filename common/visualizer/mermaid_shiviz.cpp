@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
 constexpr std::size_t sentence_size_max = 600;
@@ -26,7 +26,8 @@ std::vector<std::string> rows_of_note(std::string_view text, std::size_t columns
   std::size_t left = sentence_size_max;
   for (const std::string_view line : pieces_between(text, '\n')) {
     if (line.empty() || left == 0) continue;
-    const std::vector<std::string> more = screen::lines_within(printable_line(line, left), columns);
+    const std::vector<std::string> more =
+        terminal::lines_within(printable_line(line, left), columns);
     rows.insert(rows.end(), more.begin(), more.end());
     left -= std::min(left, line.size());
   }
@@ -135,4 +136,4 @@ std::string shiviz_of(const Still& still) {
   return out;
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

@@ -16,7 +16,7 @@
 #include <tuple>
 #include <utility>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
 constexpr std::string_view reference_name = "the reference";
@@ -103,7 +103,7 @@ void mark_break(Film& film, std::size_t frame, std::string text) {
   film.remarks.push_back({frame, Tone::broken, std::move(text)});
 }
 
-void mark_verdict(Film& film, const check::Verdict& verdict, Time end) {
+void mark_verdict(Film& film, const properties::Verdict& verdict, Time end) {
   const bool has_frame = verdict.event != 0 && verdict.event <= film.frames.size();
   const std::size_t frame =
       has_frame ? verdict.event - 1
@@ -114,7 +114,7 @@ void mark_verdict(Film& film, const check::Verdict& verdict, Time end) {
       fmt::format("{} {} is broken: {}", verdict.text.id, verdict.text.name, verdict.reason));
 }
 
-void mark_failure(Film& film, const check::RunFailure& failure) {
+void mark_failure(Film& film, const properties::RunFailure& failure) {
   const Time time = film.frames.empty() ? Time{} : film.frames.back().entry.time;
   const std::size_t frame = add_ending(film, time, fmt::format("{} cannot go on", failure.node));
   if (!film.is_broken) mark_causes(film, frame, failure.node);
@@ -125,12 +125,12 @@ void mark_failure(Film& film, const check::RunFailure& failure) {
   if (!words.empty()) film.remarks.push_back({frame, Tone::plain, "Its last words: " + words});
 }
 
-void mark_result(Film& film, check::RunResult result) {
+void mark_result(Film& film, properties::RunResult result) {
   // 0, the end of the run, comes last.
   std::stable_sort(
       result.verdicts.begin(), result.verdicts.end(),
       [](const auto& one, const auto& other) { return one.event - 1 < other.event - 1; });
-  for (const check::Verdict& one : result.verdicts) {
+  for (const properties::Verdict& one : result.verdicts) {
     if (one.is_broken()) mark_verdict(film, one, result.ending.time);
   }
   if (result.failure) mark_failure(film, *result.failure);
@@ -158,7 +158,7 @@ void tell_of_silent_nodes(Film& film) {
 
 class Watching final : public Observer {
  public:
-  Watching(Camera& camera, story::Watch& watch) : camera_(camera), watch_(watch) {}
+  Watching(Camera& camera, narration::Watch& watch) : camera_(camera), watch_(watch) {}
   void observe(const Event& event) override {
     camera_.observe(event);
     camera_.tell_last(watch_.see(event).has_value());
@@ -166,27 +166,27 @@ class Watching final : public Observer {
 
  private:
   Camera& camera_;
-  story::Watch& watch_;
+  narration::Watch& watch_;
 };
 
-Film film_of_run(const problem::Problem& problem, sim::Scenario scenario,
+Film film_of_run(const problem::Problem& problem, simulator::Scenario scenario,
                  problem::RunRequest request, std::string_view name) {
-  Camera camera(story::phrases_of(problem));
-  story::Watch watch(problem, scenario);
+  Camera camera(narration::phrases_of(problem));
+  narration::Watch watch(problem, scenario);
   Watching watching(camera, watch);
   scenario.cast = camera.watching(std::move(scenario.cast));
   request.scenario = scenario.name;
   request.observer = &watching;
   problem::Problem watched = problem;
   watched.scenarios = {std::move(scenario)};
-  check::RunResult result = watched.run(request).result;
+  properties::RunResult result = watched.run(request).result;
   Film film = camera.take();
   film.name = name;
   tell_of_silent_nodes(film);
   mark_result(film, std::move(result));
   if (film.frames.empty()) add_ending(film, {}, "nobody takes part");
   // A scenario's answer is of the run as it is written.
-  const check::RunOptions& run = request.options;
+  const properties::RunOptions& run = request.options;
   const bool is_as_written = !run.script && run.faults.empty() && run.absent.empty();
   if (is_as_written && request.properties.empty() && !run.stop_when_broken && !film.is_broken) {
     film.point = watch.answer(request) + " " + film.point;
@@ -216,7 +216,7 @@ void mark_parting(const Film& other, Film& reference) {
 // --- Ways ---
 
 problem::Problem watched_by(Camera& camera, problem::Problem problem) {
-  for (search::Exploration& one : problem.explorations) {
+  for (model_checker::Exploration& one : problem.explorations) {
     one.cast = camera.watching(std::move(one.cast));
   }
   return problem;
@@ -235,7 +235,7 @@ Film film_of_way(const problem::Problem& problem, const problem::ExploreRequest&
     return film;
   } catch (const NodeFailure& error) {
     Film film{.name = name, .has_clock = false};
-    mark_failure(film, check::failure_of(error));
+    mark_failure(film, properties::failure_of(error));
     return film;
   }
 }
@@ -252,10 +252,10 @@ void tell(Film& film, std::size_t place) {
   frame.is_told = frame.matters = film.frames[frame.turn].matters = true;
 }
 
-void tell_flaw(const story::FlawStory& told, Film& film) {
+void tell_flaw(const narration::FlawStory& told, Film& film) {
   tell_nothing(film);
   for (const Remark& one : film.remarks) tell(film, one.frame);
-  for (const story::Step& step : told.steps) {
+  for (const narration::Step& step : told.steps) {
     if (step.note.number > film.frames.size()) return;
     Frame& frame = film.frames[step.note.number - 1];
     tell(film, step.note.number - 1);
@@ -270,11 +270,11 @@ void tell_flaw(const story::FlawStory& told, Film& film) {
 
 // The steps of the flaw's story that the reference takes too, and from the mistake on what only it
 // says.
-void tell_reference(const story::FlawStory& told, const Film& flawed, Film& film) {
+void tell_reference(const narration::FlawStory& told, const Film& flawed, Film& film) {
   constexpr std::size_t own_words_max = 6;
   std::multiset<std::pair<NodeId, std::string>> steps;
   std::set<NodeId> nodes;
-  for (const story::Step& one : told.steps) {
+  for (const narration::Step& one : told.steps) {
     if (one.note.number > flawed.frames.size()) break;
     nodes.insert(one.note.node);
     steps.emplace(one.note.node,
@@ -301,7 +301,7 @@ void tell_reference(const story::FlawStory& told, const Film& flawed, Film& film
 }  // namespace
 
 FilmedGame::FilmedGame(const problem::Problem& problem, const problem::ExploreRequest& request)
-    : camera_(story::phrases_of(problem)), game_(watched_by(camera_, problem), request) {}
+    : camera_(narration::phrases_of(problem)), game_(watched_by(camera_, problem), request) {}
 
 Film FilmedGame::film_of(const problem::Moves& way, const std::string& name) {
   const problem::Path path = game_.told(way, &camera_);
@@ -322,7 +322,7 @@ Film FilmedGame::film_of(const problem::Moves& way, const std::string& name) {
   }
   if (std::none_of(film.frames.begin(), film.frames.end(), is_told)) tell_of_silent_nodes(film);
   film.focus = film.frames.empty() ? 0 : film.frames.size() - 1;
-  check::RunResult result{.failure = path.failure};
+  properties::RunResult result{.failure = path.failure};
   if (path.broken) result.verdicts.push_back(*path.broken);
   mark_result(film, std::move(result));
   if (!film.is_broken) film.point = "What the nodes have shown so far breaks no guarantee.";
@@ -331,7 +331,7 @@ Film FilmedGame::film_of(const problem::Moves& way, const std::string& name) {
 
 std::vector<Film> films_of_run(const problem::Problem& problem, const problem::RunRequest& request,
                                const std::string& name) {
-  const sim::Scenario& scenario = scenario_named(problem, request.scenario);
+  const simulator::Scenario& scenario = scenario_named(problem, request.scenario);
   std::vector<Film> films{film_of_run(problem, scenario, request, name)};
   if (!request.variant && !request.program) return films;
   films.push_back(film_of_run(problem, scenario, by_reference(request), reference_name));
@@ -351,8 +351,8 @@ std::vector<Film> films_of_way(const problem::Problem& problem,
   return films;
 }
 
-Sight sight_of_flaw(const problem::Problem& problem, const check::Flaw& flaw,
-                    const story::FlawStory& told) {
+Sight sight_of_flaw(const problem::Problem& problem, const properties::Flaw& flaw,
+                    const narration::FlawStory& told) {
   const std::string id(flaw.id);
   Sight sight{.title = id,
               .caption = fmt::format(
@@ -378,4 +378,4 @@ Sight sight_of_flaw(const problem::Problem& problem, const check::Flaw& flaw,
   return sight;
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

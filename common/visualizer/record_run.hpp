@@ -1,16 +1,16 @@
 // Makes runs again before a camera, and chooses what their stories tell.
 #pragma once
 
-#include "common/visualizer/recorder.hpp"
-#include "common/visualizer/recording.hpp"
+#include "common/narration/flaw_story.hpp"
 #include "common/problem/game.hpp"
 #include "common/problem/problem.hpp"
-#include "common/narration/flaw_story.hpp"
+#include "common/visualizer/recorder.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <string>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 // The run that is asked for, by `name`; and the reference's under the same schedule, unless that is
 // it.
@@ -23,8 +23,8 @@ std::vector<Film> films_of_way(const problem::Problem& problem,
                                const std::vector<std::string>& steps, const std::string& name);
 
 // A flaw as its story tells it, with its mistake marked.
-Sight sight_of_flaw(const problem::Problem& problem, const check::Flaw& flaw,
-                    const story::FlawStory& told);
+Sight sight_of_flaw(const problem::Problem& problem, const properties::Flaw& flaw,
+                    const narration::FlawStory& told);
 
 // A game before a camera.
 class FilmedGame {
@@ -33,7 +33,7 @@ class FilmedGame {
   FilmedGame(const problem::Problem& problem, const problem::ExploreRequest& request);
 
   problem::Game& game() { return game_; }
-  const story::Phrases& phrases() const { return camera_.phrases(); }
+  const narration::Phrases& phrases() const { return camera_.phrases(); }
   Film film_of(const problem::Moves& way, const std::string& name);
 
  private:
@@ -41,4 +41,4 @@ class FilmedGame {
   problem::Game game_;
 };
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

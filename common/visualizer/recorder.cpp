@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
 class WatchedNode final : public Node {
@@ -48,7 +48,7 @@ bool is_effect(EventKind kind) {
 
 }  // namespace
 
-std::string sentence_of(const story::Phrases& phrases, const trace::Entry& entry) {
+std::string sentence_of(const narration::Phrases& phrases, const trace::Entry& entry) {
   if (auto sentence = phrases.sentence_of(entry)) return *std::move(sentence);
   const std::string content = trace::content_of(entry);
   switch (entry.kind) {
@@ -79,10 +79,10 @@ std::string sentence_of(const story::Phrases& phrases, const trace::Entry& entry
   }
 }
 
-sim::MakeCast Camera::watching(sim::MakeCast cast) {
+simulator::MakeCast Camera::watching(simulator::MakeCast cast) {
   return [this, cast = std::move(cast)](const Implementation& players, unsigned nodes) {
-    sim::Cast all = cast(players, nodes);
-    for (sim::Participant& one : all) {
+    simulator::Cast all = cast(players, nodes);
+    for (simulator::Participant& one : all) {
       if (!one.factory) continue;
       one.factory = [this, factory = std::move(one.factory)]() -> std::unique_ptr<Node> {
         return std::make_unique<WatchedNode>(factory(), *this);
@@ -156,4 +156,4 @@ Film Camera::take() {
   return std::move(reel.film);
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

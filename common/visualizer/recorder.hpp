@@ -1,9 +1,9 @@
 // Records a film: the events as an observer, and the nodes' fields from within their seats.
 #pragma once
 
-#include "common/visualizer/recording.hpp"
-#include "common/simulator/scenario.hpp"
 #include "common/narration/phrases.hpp"
+#include "common/simulator/scenario.hpp"
+#include "common/visualizer/recording.hpp"
 
 #include <cstddef>
 #include <deque>
@@ -13,17 +13,17 @@
 #include <tuple>
 #include <utility>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 // What comes later is not recorded: a browser could not hold it.
 constexpr std::size_t frames_max = 200'000;
 
 class Camera final : public Observer {
  public:
-  explicit Camera(story::Phrases phrases) : phrases_(std::move(phrases)) {}
+  explicit Camera(narration::Phrases phrases) : phrases_(std::move(phrases)) {}
 
   // The same nodes, each inspected after each handler. They must not outlive the camera.
-  sim::MakeCast watching(sim::MakeCast cast);
+  simulator::MakeCast watching(simulator::MakeCast cast);
   void inspect(NodeId id, const Node& node);
 
   void observe(const Event& event) override;
@@ -32,7 +32,7 @@ class Camera final : public Observer {
   // The camera is then ready for another run.
   Film take();
 
-  const story::Phrases& phrases() const { return phrases_; }
+  const narration::Phrases& phrases() const { return phrases_; }
 
  private:
   // Equal messages between the same two nodes. They are taken to arrive in order.
@@ -54,11 +54,11 @@ class Camera final : public Observer {
 
   void follow_message(Frame& frame);
 
-  story::Phrases phrases_;
+  narration::Phrases phrases_;
   Reel reel_{};
 };
 
 // Without its node: "gets the vote of n2".
-std::string sentence_of(const story::Phrases& phrases, const trace::Entry& entry);
+std::string sentence_of(const narration::Phrases& phrases, const trace::Entry& entry);
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 // An event. Frames name each other by their places in the film.
 struct Frame {
@@ -47,8 +47,8 @@ struct Film {
   std::vector<Remark> remarks{};
   std::size_t focus = 0;  // where a page opens
   bool is_broken = false;
-  std::string point{};                         // what a reader is to take from it
-  std::optional<check::RunFailure> failure{};  // of a node, if that has ended it
+  std::string point{};                              // what a reader is to take from it
+  std::optional<properties::RunFailure> failure{};  // of a node, if that has ended it
 };
 
 // One thing to look at: a run, and the reference's beside it unless it is that.
@@ -67,4 +67,4 @@ struct Album {
   std::vector<Sight> sights{};
 };
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

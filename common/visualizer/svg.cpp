@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
 constexpr std::string_view ink = "#1c2330";
@@ -35,9 +35,9 @@ std::string_view colour_of(std::size_t lane) {
 // A word that is longer than a line is cut.
 std::vector<std::string> wrapped(std::string_view text, std::size_t columns) {
   constexpr std::size_t size_max = 600;
-  std::vector<std::string> lines = screen::lines_within(printable_line(text, size_max), columns);
+  std::vector<std::string> lines = terminal::lines_within(printable_line(text, size_max), columns);
   for (std::string& one : lines) {
-    if (screen::columns_of(one) > columns) one = printable_line(one, columns - 3);
+    if (terminal::columns_of(one) > columns) one = printable_line(one, columns - 3);
   }
   return lines;
 }
@@ -275,4 +275,4 @@ std::string svg_of(const Still& still) {
   return Drawing(still).svg();
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

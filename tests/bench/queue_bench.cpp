@@ -8,11 +8,12 @@
 namespace dsys::queue {
 namespace {
 
-void add_nodes(sim::World& world) {
+void add_nodes(simulator::World& world) {
   const Client client{.records = 1'000'000'000, .pause = 2ms, .keys = 1000};
   const Play play{
       .given = {.brokers = 3}, .config = {.partitions = 6}, .clients = {client, client}};
-  for (const sim::Participant& one : cast_of(reference(), 3, play)) world.add(one.id, one.factory);
+  for (const simulator::Participant& one : cast_of(reference(), 3, play))
+    world.add(one.id, one.factory);
 }
 
 void queue_world(benchmark::State& state) {

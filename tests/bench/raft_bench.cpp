@@ -1,8 +1,8 @@
 // Events of a five-server Raft world a second, without a trace and with every property watching.
 #include "common/properties/run.hpp"
 #include "problems/raft/environment/clients.hpp"
-#include "problems/raft/node.hpp"
 #include "problems/raft/harness/parts.hpp"
+#include "problems/raft/node.hpp"
 #include "tests/bench/worlds.hpp"
 
 #include <benchmark/benchmark.h>
@@ -14,7 +14,7 @@ namespace dsys::raft {
 namespace {
 
 // Five servers and a client that writes all the time, for an hour of virtual time at most.
-void add_nodes(sim::World& world) {
+void add_nodes(simulator::World& world) {
   ServerConfig config;
   for (std::uint32_t number = 1; number <= 5; ++number) {
     config.servers.push_back(node_id('n', number));

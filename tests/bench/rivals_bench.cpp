@@ -1,5 +1,5 @@
-// What others have made for the same purpose, on the same input: scripts/dev/side_by_side reads these.
-// Items are lookups, or events that are taken out of a queue and put in again.
+// What others have made for the same purpose, on the same input: scripts/dev/side_by_side reads
+// these. Items are lookups, or events that are taken out of a queue and put in again.
 #include "common/core/random.hpp"
 #include "common/simulator/event_queue.hpp"
 #include "problems/hashring/ring.hpp"
@@ -44,9 +44,9 @@ void hold(benchmark::State& state) {
 }
 
 struct OfAWorld {
-  sim::Queue queue;
+  simulator::Queue queue;
 
-  void push(std::uint64_t at) { queue.push(Time(at), sim::ItemKind::timer, 0); }
+  void push(std::uint64_t at) { queue.push(Time(at), simulator::ItemKind::timer, 0); }
   std::uint64_t pop() { return static_cast<std::uint64_t>(queue.pop().at.count()); }
 };
 BENCHMARK(hold<OfAWorld>)->Name("queue/dsys");

@@ -1,7 +1,7 @@
 // How many transitions a second a search takes. The abstract commit has tables that fit the cache
 // with 7 managers, and 61 million states with 10; the explorer adds nodes, messages and properties.
-#include "common/model_checker/explorer.hpp"
 #include "common/model_checker/breadth_first_search.hpp"
+#include "common/model_checker/explorer.hpp"
 #include "problems/raft/harness/parts.hpp"
 #include "tests/unit/model_checker/two_phase_commit.hpp"
 
@@ -15,7 +15,8 @@ namespace {
 
 using namespace dsys;
 
-void count(benchmark::State& state, const search::SearchOutcome& outcome, std::size_t words) {
+void count(benchmark::State& state, const model_checker::SearchOutcome& outcome,
+           std::size_t words) {
   state.counters["states"] = static_cast<double>(outcome.counts.states);
   state.counters["transitions/s"] =
       benchmark::Counter(static_cast<double>(outcome.counts.transitions),
@@ -29,10 +30,10 @@ void count(benchmark::State& state, const search::SearchOutcome& outcome, std::s
 void search_commit(benchmark::State& state) {
   const auto managers = static_cast<unsigned>(state.range(0));
   const auto jobs = static_cast<unsigned>(state.range(1));
-  search::SearchOutcome outcome;
+  model_checker::SearchOutcome outcome;
   for (auto _ : state) {
-    search::TwoPhaseCommit model(managers);
-    outcome = search::Search(model, {.memory = std::size_t{16} << 30U, .jobs = jobs}).run();
+    model_checker::TwoPhaseCommit model(managers);
+    outcome = model_checker::Search(model, {.memory = std::size_t{16} << 30U, .jobs = jobs}).run();
   }
   count(state, outcome, managers + 1);
 }
@@ -65,9 +66,9 @@ void explore_raft(benchmark::State& state, std::string_view name) {
       properties.push_back(one);
     }
   }
-  search::SearchOutcome outcome;
+  model_checker::SearchOutcome outcome;
   for (auto _ : state) {
-    search::Explorer explorer(*exploration, raft::reference(), properties);
+    model_checker::Explorer explorer(*exploration, raft::reference(), properties);
     outcome = explorer.run({.jobs = static_cast<unsigned>(state.range(0))});
   }
   count(state, outcome, 0);

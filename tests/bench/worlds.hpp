@@ -15,14 +15,14 @@ void measure_world(benchmark::State& state, Time length, AddNodes add_nodes) {
    public:
     void observe(const Event& /*event*/) override {}
   };
-  sim::World counted({.seed = 1});
+  simulator::World counted({.seed = 1});
   Watcher watcher;
   add_nodes(counted);
   counted.observe(watcher);
   counted.start();
   counted.run_until(length);
   for (auto _ : state) {
-    sim::World world({.seed = 1});
+    simulator::World world({.seed = 1});
     add_nodes(world);
     world.start();
     world.run_until(length);

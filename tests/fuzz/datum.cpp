@@ -44,9 +44,9 @@ void fuzz(std::string_view text) {
   // mark at the beginning, and ends at a zero.
   const bool is_odd = text.starts_with("\xEF\xBB\xBF") || text.find('\0') != text.npos;
   try {
-    (void)bridge::LineReader().read(text);
+    (void)node_protocol::LineReader().read(text);
     expect(is_json);
-  } catch (const bridge::BadValue&) {
+  } catch (const node_protocol::BadValue&) {
     expect(!is_json || is_odd);
   }
 }

@@ -8,7 +8,7 @@ namespace dsys {
 
 void fuzz(std::string_view text) {
   try {
-    (void)sim::parse_step(text);
+    (void)simulator::parse_step(text);
   } catch (const UsageError& error) {
     expect(std::string_view(error.what()).find('\n') == std::string_view::npos);
   }

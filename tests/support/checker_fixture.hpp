@@ -15,9 +15,9 @@ namespace dsys {
 template <Protocol P>
 class Court {
  public:
-  Court(const std::vector<check::Property>& properties, std::string_view id) {
-    for (const check::Property& one : properties) {
-      if (one.text.id == id) judge_ = std::make_unique<check::Judge>(one);
+  Court(const std::vector<properties::Property>& properties, std::string_view id) {
+    for (const properties::Property& one : properties) {
+      if (one.text.id == id) judge_ = std::make_unique<properties::Judge>(one);
     }
     REQUIRE(judge_ != nullptr);
   }
@@ -51,7 +51,7 @@ class Court {
     return judge_->observe(event).has_value();
   }
 
-  std::unique_ptr<check::Judge> judge_;
+  std::unique_ptr<properties::Judge> judge_;
   std::uint64_t number_ = 0;
 };
 

@@ -33,7 +33,7 @@ using grading::Loss;
 
 // --- Grading ---
 
-Grade grade_of(const problem::Problem& problem, const check::Flaw* flaw) {
+Grade grade_of(const problem::Problem& problem, const properties::Flaw* flaw) {
   const problem::ImplementationChoice choice{.flaw = flaw};
   return grading::grade(
       problem.rubric,
@@ -61,11 +61,11 @@ Losers losers_of(const problem::Problem& problem) {
 }
 
 struct Row {
-  const check::Flaw& flaw;
+  const properties::Flaw& flaw;
   Grade grade;
 };
 
-std::string_view short_name(const check::Flaw& flaw) {
+std::string_view short_name(const properties::Flaw& flaw) {
   return flaw.id.substr(flaw.id.find('.') + 1);
 }
 
@@ -75,7 +75,7 @@ const std::vector<Row>& matrix_of(const problem::Problem& problem) {
   std::vector<Row>& rows = matrices[problem.name];
   if (!rows.empty()) return rows;
   const std::vector<std::string> elsewhere = losers_of(problem)["-"];
-  for (const check::Flaw& flaw : problem.flaws) {
+  for (const properties::Flaw& flaw : problem.flaws) {
     const bool is_graded =
         std::find(elsewhere.begin(), elsewhere.end(), short_name(flaw)) == elsewhere.end();
     if (is_graded) rows.push_back({flaw, grade_of(problem, &flaw)});
@@ -115,8 +115,9 @@ void check_stories(const problem::Problem& problem) {
       }
     }
     CAPTURE(std::string(row.flaw.id));
-    CHECK(std::any_of(row.flaw.exposures.begin(), row.flaw.exposures.end(),
-                      [&](const check::Exposure& one) { return told.contains(one.property); }));
+    CHECK(
+        std::any_of(row.flaw.exposures.begin(), row.flaw.exposures.end(),
+                    [&](const properties::Exposure& one) { return told.contains(one.property); }));
   }
 }
 
@@ -167,13 +168,13 @@ Timed explore(const problem::Problem& problem, std::string_view exploration,
   return timed;
 }
 
-std::string name_of(const check::Flaw& flaw) {
+std::string name_of(const properties::Flaw& flaw) {
   return std::string(flaw.id.substr(flaw.id.find('.') + 1));
 }
 
 std::string row(std::string_view who, std::string_view search, std::string_view breaks,
                 const Timed& timed) {
-  const search::SearchCounts& counts = timed.explored.outcome.counts;
+  const model_checker::SearchCounts& counts = timed.explored.outcome.counts;
   const std::size_t steps =
       timed.explored.path.broken ? timed.explored.path.steps.size() : counts.depth;
   return fmt::format("| {} | {} | {} | {} | {} | {} | {:.1f} |\n", who, search, breaks, steps,
@@ -182,18 +183,20 @@ std::string row(std::string_view who, std::string_view search, std::string_view 
 
 // --- Shrinking ---
 
-std::optional<story::ShrunkRun> shrunk_exposure(const problem::Problem& problem,
-                                                const check::Flaw& flaw,
-                                                const check::Exposure& exposure) {
+std::optional<narration::ShrunkRun> shrunk_exposure(const problem::Problem& problem,
+                                                    const properties::Flaw& flaw,
+                                                    const properties::Exposure& exposure) {
   const problem::ImplementationChoice choice{.flaw = &flaw};
-  return story::shrunk_run(problem, choice,
-                           {.scenario = std::string(exposure.scenario),
-                            .options = {.seed = exposure.seed},
-                            .property = exposure.property});
+  return narration::shrunk_run(problem, choice,
+                               {.scenario = std::string(exposure.scenario),
+                                .options = {.seed = exposure.seed},
+                                .property = exposure.property});
 }
 
-check::RunResult run_again(const problem::Problem& problem, const check::Exposure& exposure,
-                           const story::ShrunkRun& shrunk, std::optional<std::string> flaw) {
+properties::RunResult run_again(const problem::Problem& problem,
+                                const properties::Exposure& exposure,
+                                const narration::ShrunkRun& shrunk,
+                                std::optional<std::string> flaw) {
   return problem
       .run({.scenario = std::string(exposure.scenario),
             .variant = std::move(flaw),
@@ -228,23 +231,23 @@ void check_searches(const problem::Problem& problem) {
   std::string table =
       "| who | search | breaks | steps | states | transitions | seconds |\n"
       "|---|---|---|---|---|---|---|\n";
-  for (const check::Flaw& flaw : problem.flaws) {
+  for (const properties::Flaw& flaw : problem.flaws) {
     if (flaw.exploration.empty()) continue;
     CAPTURE(std::string(flaw.id));
     const Timed timed = explore(problem, flaw.exploration, std::string(flaw.id));
     REQUIRE(timed.explored.path.broken.has_value());
-    CHECK(timed.explored.outcome.end == search::SearchEnd::violation);
+    CHECK(timed.explored.outcome.end == model_checker::SearchEnd::violation);
     const std::string_view property = timed.explored.path.broken->text.id;
     const bool is_named = std::any_of(flaw.exposures.begin(), flaw.exposures.end(),
                                       [&](const auto& one) { return one.property == property; });
     CHECK(is_named);  // `break` blames what the list of flaws names
     table += row(fmt::format("`{}`", name_of(flaw)), flaw.exploration, property, timed);
   }
-  for (const search::Exploration& one : problem.explorations) {
+  for (const model_checker::Exploration& one : problem.explorations) {
     CAPTURE(std::string(one.name));
     const Timed timed = explore(problem, one.name, std::nullopt);
     CHECK_FALSE(timed.explored.path.broken.has_value());
-    CHECK(timed.explored.outcome.end != search::SearchEnd::memory);
+    CHECK(timed.explored.outcome.end != model_checker::SearchEnd::memory);
     CHECK(timed.explored.outcome.counts.cut_off == 0);
     table += row("the reference", one.name, "nothing", timed);
   }
@@ -252,7 +255,7 @@ void check_searches(const problem::Problem& problem) {
 }
 
 void check_paths(const problem::Problem& problem) {
-  for (const check::Flaw& flaw : problem.flaws) {
+  for (const properties::Flaw& flaw : problem.flaws) {
     if (flaw.exploration.empty()) continue;
     CAPTURE(std::string(flaw.id));
     const problem::Explored found =
@@ -277,9 +280,9 @@ void check_paths(const problem::Problem& problem) {
 
 void check_merged_names(const problem::Problem& problem) {
   constexpr std::uint32_t depth = 9;
-  for (const search::Exploration& one : problem.explorations) {
+  for (const model_checker::Exploration& one : problem.explorations) {
     if (one.symmetric.empty()) continue;
-    for (const check::Flaw& flaw : problem.flaws) {
+    for (const properties::Flaw& flaw : problem.flaws) {
       CAPTURE(std::string(flaw.id));
       const auto searched = [&](bool names) {
         return problem.explore({.exploration = std::string(one.name),
@@ -306,8 +309,8 @@ void check_merged_names(const problem::Problem& problem) {
 void check_shrinking(const problem::Problem& problem) {
   std::size_t exposures = 0;
   std::size_t smaller = 0;
-  for (const check::Flaw& flaw : problem.flaws) {
-    for (const check::Exposure& exposure : flaw.exposures) {
+  for (const properties::Flaw& flaw : problem.flaws) {
+    for (const properties::Exposure& exposure : flaw.exposures) {
       CAPTURE(std::string(flaw.id));
       CAPTURE(std::string(exposure.property));
       ++exposures;

@@ -43,7 +43,7 @@ Words moments_of(std::string_view kind) {
 struct Role {
   std::string_view name;
   std::string_view field;
-  std::vector<sim::Pattern> events;
+  std::vector<simulator::Pattern> events;
 };
 
 struct Excuse {
@@ -71,7 +71,7 @@ struct Told {
       }
       roles.push_back({first, head, {}});
       while (!rest.empty())
-        roles.back().events.push_back(sim::parse_pattern(take_until(rest, ';')));
+        roles.back().events.push_back(simulator::parse_pattern(take_until(rest, ';')));
     }
   }
 
@@ -90,9 +90,10 @@ struct Told {
 // Watches one run.
 class MomentWatch final : public Observer {
  public:
-  MomentWatch(const sim::Cast& cast, const check::Patience& patience, const Told& told, Met& met)
+  MomentWatch(const simulator::Cast& cast, const fault_injection::Patience& patience,
+              const Told& told, Met& met)
       : patience_(patience), told_(told), met_(met) {
-    for (const sim::Participant& one : cast) {
+    for (const simulator::Participant& one : cast) {
       if (is_under_test(one.id) && !one.is_scripted) lives_[one.id];
     }
   }
@@ -165,9 +166,11 @@ class MomentWatch final : public Observer {
 
   void see_roles(const Event& event, Life& life) {
     for (const Role& role : told_.roles) {
-      const auto is_meant = [&](const sim::Pattern& one) { return sim::is_meant_by(one, event); };
+      const auto is_meant = [&](const simulator::Pattern& one) {
+        return simulator::is_meant_by(one, event);
+      };
       if (std::none_of(role.events.begin(), role.events.end(), is_meant)) continue;
-      const auto which = field_text(sim::content_of(event)->value(), role.field);
+      const auto which = field_text(simulator::content_of(event)->value(), role.field);
       std::size_t& next = life.roles[{role.name, which.value_or("")}];
       if (next < role.events.size() && is_meant(role.events[next])) ++next;
       if (next == role.events.size()) met_[{"role", role.name}].insert("regained");
@@ -192,7 +195,7 @@ class MomentWatch final : public Observer {
     }
   }
 
-  const check::Patience& patience_;
+  const fault_injection::Patience& patience_;
   const Told& told_;
   Met& met_;
   std::map<NodeId, Life> lives_;  // of those that a learner's program would play
@@ -207,7 +210,7 @@ Met met_in_grade(const problem::Problem& problem, const Told& told) {
   for (const Role& role : told.roles) met[{"role", role.name}];
   const auto watched = [&](const grading::GradedRun& run) -> grading::Outcome {
     if (run.kind == grading::RunKind::search) return {};
-    const sim::Scenario& scenario = scenario_named(problem, run.scenario);
+    const simulator::Scenario& scenario = scenario_named(problem, run.scenario);
     MomentWatch watch(scenario.cast(problem.reference, scenario.nodes), problem.patience, told,
                       met);
     return {problem.run(scenario, problem.reference,

@@ -2,9 +2,9 @@
 
 #include "common/narration/flaw_story.hpp"
 #include "common/problem/scenario_text.hpp"
+#include "common/properties/flaw.hpp"
 #include "common/study/interview/guide.hpp"
 #include "common/study/quiz.hpp"
-#include "common/properties/flaw.hpp"
 #include "common/trace/trace.hpp"
 #include "tests/support/sanitized.hpp"
 
@@ -17,14 +17,15 @@
 
 namespace dsys {
 
-check::RunResult run_of(const problem::Problem& problem, const sim::Scenario& one,
-                        const check::RunOptions& options, const std::vector<Observer*>& observers) {
+properties::RunResult run_of(const problem::Problem& problem, const simulator::Scenario& one,
+                             const properties::RunOptions& options,
+                             const std::vector<Observer*>& observers) {
   return problem.run(one, problem.reference,
                      problem::properties_named(problem.properties, one.properties), options,
                      observers);
 }
 
-bool breaks(const problem::Problem& problem, const check::Exposure& exposure,
+bool breaks(const problem::Problem& problem, const properties::Exposure& exposure,
             const Implementation& nodes) {
   return problem
       .run(scenario_named(problem, exposure.scenario), nodes,
@@ -33,7 +34,7 @@ bool breaks(const problem::Problem& problem, const check::Exposure& exposure,
       .any_broken();
 }
 
-std::string story_of(const problem::Problem& problem, const sim::Scenario& one) {
+std::string story_of(const problem::Problem& problem, const simulator::Scenario& one) {
   trace::Recorder recorder(trace::Detail::story);
   (void)problem.run(one, problem.reference, {}, {.seed = 1}, {&recorder});
   std::string story;
@@ -50,8 +51,8 @@ std::set<std::string> first_words(const std::string& path) {
   return words;
 }
 
-void check_holds(const check::RunResult& result) {
-  for (const check::Verdict& verdict : result.verdicts) {
+void check_holds(const properties::RunResult& result) {
+  for (const properties::Verdict& verdict : result.verdicts) {
     CAPTURE(std::string(verdict.text.id));
     CAPTURE(verdict.reason);
     CHECK_FALSE(verdict.is_broken());
@@ -59,9 +60,9 @@ void check_holds(const check::RunResult& result) {
 }
 
 void check_exposures(const problem::Problem& problem) {
-  for (const check::Flaw& flaw : problem.flaws) {
+  for (const properties::Flaw& flaw : problem.flaws) {
     REQUIRE_FALSE(flaw.exposures.empty());
-    for (const check::Exposure& exposure : flaw.exposures) {
+    for (const properties::Exposure& exposure : flaw.exposures) {
       CAPTURE(std::string(flaw.id));
       CAPTURE(std::string(exposure.property));
       CHECK(breaks(problem, exposure, flaw.implementation));
@@ -72,9 +73,9 @@ void check_exposures(const problem::Problem& problem) {
 
 void check_other_seeds(const problem::Problem& problem) {
   constexpr int enough = 3;
-  for (const check::Flaw& flaw : problem.flaws) {
+  for (const properties::Flaw& flaw : problem.flaws) {
     CAPTURE(std::string(flaw.id));
-    check::Exposure exposure = flaw.exposures.front();
+    properties::Exposure exposure = flaw.exposures.front();
     int broken = 0;
     for (exposure.seed = 2; exposure.seed <= 10 && broken < enough; ++exposure.seed) {
       broken += breaks(problem, exposure, flaw.implementation) ? 1 : 0;
@@ -86,25 +87,25 @@ void check_other_seeds(const problem::Problem& problem) {
 void check_every_property_is_broken(const problem::Problem& problem,
                                     const std::set<std::string>& excepted) {
   std::set<std::string_view> unbroken;
-  for (const check::Property& property : problem.properties) {
-    const bool is_witness = property.text.kind == check::PropertyKind::sometimes;
+  for (const properties::Property& property : problem.properties) {
+    const bool is_witness = property.text.kind == properties::PropertyKind::sometimes;
     const bool is_excepted = excepted.contains(std::string(property.text.id));
     if (!is_witness && !is_excepted) unbroken.insert(property.text.id);
   }
-  for (const check::Flaw& flaw : problem.flaws) {
-    for (const sim::Scenario& scenario : problem.scenarios) {
+  for (const properties::Flaw& flaw : problem.flaws) {
+    for (const simulator::Scenario& scenario : problem.scenarios) {
       const bool tells_more = std::any_of(scenario.properties.begin(), scenario.properties.end(),
                                           [&](auto id) { return unbroken.contains(id); });
       if (!tells_more) continue;
       const auto result = problem.run(
           scenario, flaw.implementation,
           problem::properties_named(problem.properties, scenario.properties), {.seed = 1});
-      for (const check::Verdict& verdict : result.verdicts) {
+      for (const properties::Verdict& verdict : result.verdicts) {
         if (verdict.is_broken()) unbroken.erase(verdict.text.id);
       }
     }
   }
-  for (const check::Property& property : problem.properties) {
+  for (const properties::Property& property : problem.properties) {
     CAPTURE(std::string(property.text.id));
     CHECK_FALSE(unbroken.contains(property.text.id));
   }
@@ -113,7 +114,7 @@ void check_every_property_is_broken(const problem::Problem& problem,
 void check_texts(const problem::Problem& problem) {
   for (const auto& one : problem.scenarios) CHECK_NOTHROW(check_written(problem, one));
   for (const auto& one : problem.explorations) CHECK_NOTHROW(check_written(problem, one));
-  CHECK_NOTHROW(story::check_stories(problem));
+  CHECK_NOTHROW(narration::check_stories(problem));
   if (interview::has_guide(problem)) {
     CHECK_NOTHROW(check_guide(interview::guide_of(problem), problem));
   }
@@ -126,7 +127,7 @@ void check_texts(const problem::Problem& problem) {
 
 void check_replacements(const problem::Problem& problem) {
   std::set<std::string_view> ids;
-  for (const check::Flaw& flaw : problem.flaws) {
+  for (const properties::Flaw& flaw : problem.flaws) {
     CAPTURE(std::string(flaw.id));
     CHECK(ids.insert(flaw.id).second);
     CHECK(flaw.replaced == flaw.decisions);
@@ -142,13 +143,13 @@ void check_every_property_is_judged(const problem::Problem& problem) {
       }
     }
   }
-  for (const sim::Scenario& scenario : problem.scenarios) {
+  for (const simulator::Scenario& scenario : problem.scenarios) {
     const std::set<std::string_view> once(scenario.properties.begin(), scenario.properties.end());
     CAPTURE(std::string(scenario.name));
     CHECK(once.size() == scenario.properties.size());
     judged.insert(once.begin(), once.end());
   }
-  for (const check::Property& property : problem.properties) {
+  for (const properties::Property& property : problem.properties) {
     CAPTURE(std::string(property.text.id));
     CHECK(judged.contains(property.text.id));
   }
@@ -162,16 +163,16 @@ void check_every_property_has_a_hint(const problem::Problem& problem) {
     CHECK(hints.emplace(one.property, one.text).second);
     CHECK(texts.insert(one.text).second);
   }
-  for (const check::Property& property : problem.properties) {
+  for (const properties::Property& property : problem.properties) {
     CAPTURE(std::string(property.text.id));
-    const bool can_be_broken = property.text.kind != check::PropertyKind::sometimes;
+    const bool can_be_broken = property.text.kind != properties::PropertyKind::sometimes;
     CHECK(hints.contains(property.text.id) == can_be_broken);
   }
 }
 
 void check_exposures_are_judged(const problem::Problem& problem) {
-  for (const check::Flaw& flaw : problem.flaws) {
-    for (const check::Exposure& exposure : flaw.exposures) {
+  for (const properties::Flaw& flaw : problem.flaws) {
+    for (const properties::Exposure& exposure : flaw.exposures) {
       CAPTURE(std::string(flaw.id));
       CAPTURE(std::string(exposure.property));
       const auto& judged = scenario_named(problem, exposure.scenario).properties;
@@ -182,19 +183,19 @@ void check_exposures_are_judged(const problem::Problem& problem) {
 
 void check_every_scenario(const problem::Problem& problem, std::uint64_t seeds) {
   const std::uint64_t least = is_sanitized ? 3 : seeds;
-  for (const sim::Scenario& scenario : problem.scenarios) {
+  for (const simulator::Scenario& scenario : problem.scenarios) {
     CAPTURE(std::string(scenario.name));
     std::set<std::string_view> unseen;
-    for (const check::Property& one :
+    for (const properties::Property& one :
          problem::properties_named(problem.properties, scenario.properties)) {
-      if (one.text.kind == check::PropertyKind::sometimes) unseen.insert(one.text.id);
+      if (one.text.kind == properties::PropertyKind::sometimes) unseen.insert(one.text.id);
     }
     for (std::uint64_t seed = 1; seed <= seeds && (seed <= least || !unseen.empty()); ++seed) {
       CAPTURE(seed);
       const auto result = run_of(problem, scenario, {.seed = seed});
       check_holds(result);
-      for (const check::Verdict& verdict : result.verdicts) {
-        if (verdict.outcome == check::Verdict::Outcome::seen) unseen.erase(verdict.text.id);
+      for (const properties::Verdict& verdict : result.verdicts) {
+        if (verdict.outcome == properties::Verdict::Outcome::seen) unseen.erase(verdict.text.id);
       }
     }
     for (const std::string_view id : unseen) FAIL_CHECK("not seen: " << std::string(id));
@@ -202,17 +203,17 @@ void check_every_scenario(const problem::Problem& problem, std::uint64_t seeds) 
 }
 
 void check_scripts_end(const problem::Problem& problem) {
-  for (const sim::Scenario& scenario : problem.scenarios) {
+  for (const simulator::Scenario& scenario : problem.scenarios) {
     if (scenario.script.empty()) continue;
     CAPTURE(std::string(scenario.name));
-    sim::Scenario marked = scenario;
+    simulator::Scenario marked = scenario;
     marked.script.emplace_back("say the script has ended");
     CHECK(story_of(problem, marked).find("the script has ended") != std::string::npos);
   }
 }
 
 void check_node_counts(const problem::Problem& problem, const std::vector<unsigned>& counts) {
-  for (const sim::Scenario& scenario : problem.scenarios) {
+  for (const simulator::Scenario& scenario : problem.scenarios) {
     for (const unsigned nodes : counts) {
       if (nodes < scenario.nodes_min || nodes > scenario.nodes_max) continue;
       CAPTURE(std::string(scenario.name));

@@ -2,9 +2,9 @@
 // said to break, and the reference breaks nothing.
 #pragma once
 
-#include "common/properties/run.hpp"
 #include "common/problem/problem.hpp"
 #include "common/problem/rubric.hpp"
+#include "common/properties/run.hpp"
 
 #include <cstdint>
 #include <set>
@@ -15,20 +15,20 @@
 namespace dsys {
 
 // Of the reference, with what the scenario judges.
-check::RunResult run_of(const problem::Problem& problem, const sim::Scenario& one,
-                        const check::RunOptions& options,
-                        const std::vector<Observer*>& observers = {});
+properties::RunResult run_of(const problem::Problem& problem, const simulator::Scenario& one,
+                             const properties::RunOptions& options,
+                             const std::vector<Observer*>& observers = {});
 
-bool breaks(const problem::Problem& problem, const check::Exposure& exposure,
+bool breaks(const problem::Problem& problem, const properties::Exposure& exposure,
             const Implementation& nodes);
 
 // Every sentence of the story of a run of the reference.
-std::string story_of(const problem::Problem& problem, const sim::Scenario& one);
+std::string story_of(const problem::Problem& problem, const simulator::Scenario& one);
 
 // The first words of the lines of a file; none if there is no file. # begins a remark.
 std::set<std::string> first_words(const std::string& path);
 
-void check_holds(const check::RunResult& result);
+void check_holds(const properties::RunResult& result);
 
 void check_exposures(const problem::Problem& problem);
 

@@ -49,28 +49,29 @@ constexpr std::size_t flawed_story_lines_max = 90;
 // Of the reference's run, this many lines are shown after the two part ways.
 constexpr std::size_t reference_story_lines_max = 15;
 
-std::string exposures_text(const check::Flaw& flaw) {
+std::string exposures_text(const properties::Flaw& flaw) {
   std::vector<std::string_view> ids;
-  for (const check::Exposure& one : flaw.exposures) ids.push_back(one.property);
+  for (const properties::Exposure& one : flaw.exposures) ids.push_back(one.property);
   return fmt::format("{}", fmt::join(ids, ", "));
 }
 
-int list_flaws(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
+int list_flaws(const problem::Problem& problem, bool json, terminal::Terminal& terminal) {
   if (json) {
-    const Json flaws = Json::array_of(
-        problem.flaws, [](const check::Flaw& flaw) { return flaw_json(flaw, flaw.exposures); });
+    const Json flaws = Json::array_of(problem.flaws, [](const properties::Flaw& flaw) {
+      return flaw_json(flaw, flaw.exposures);
+    });
     terminal.line(Json{{"problem", problem.name}, {"flaws", flaws}}.dump());
     return exit_fine;
   }
   terminal.line(
-      terminal.styled(screen::Style::strong, fmt::format("{}: {} flaws. Each is the reference "
-                                                         "with one thing replaced.",
-                                                         problem.title, problem.flaws.size())));
+      terminal.styled(terminal::Style::strong, fmt::format("{}: {} flaws. Each is the reference "
+                                                           "with one thing replaced.",
+                                                           problem.title, problem.flaws.size())));
   terminal.line();
-  for (const check::Flaw& flaw : problem.flaws) {
+  for (const properties::Flaw& flaw : problem.flaws) {
     terminal.line(
-        fmt::format("  {}  {}", terminal.styled(screen::Style::strong, flaw.id),
-                    terminal.styled(screen::Style::faint, "breaks " + exposures_text(flaw))));
+        fmt::format("  {}  {}", terminal.styled(terminal::Style::strong, flaw.id),
+                    terminal.styled(terminal::Style::faint, "breaks " + exposures_text(flaw))));
     terminal.paragraph(flaw.story, 6);
   }
   terminal.line();
@@ -78,11 +79,11 @@ int list_flaws(const problem::Problem& problem, bool json, screen::Terminal& ter
   return exit_fine;
 }
 
-const check::Exposure& exposure_of(const check::Flaw& flaw, const std::string& property) {
+const properties::Exposure& exposure_of(const properties::Flaw& flaw, const std::string& property) {
   if (property.empty()) return flaw.exposures.front();
   const auto found =
       std::find_if(flaw.exposures.begin(), flaw.exposures.end(),
-                   [&](const check::Exposure& one) { return one.property == property; });
+                   [&](const properties::Exposure& one) { return one.property == property; });
   if (found == flaw.exposures.end()) {
     throw UsageError(fmt::format("--property {}: {} breaks {}", in_quotes(property), flaw.id,
                                  exposures_text(flaw)));
@@ -90,7 +91,8 @@ const check::Exposure& exposure_of(const check::Flaw& flaw, const std::string& p
   return *found;
 }
 
-problem::Recording run_exposure(const problem::Problem& problem, const check::Exposure& exposure,
+problem::Recording run_exposure(const problem::Problem& problem,
+                                const properties::Exposure& exposure,
                                 std::optional<std::string> flaw) {
   return problem.run({.scenario = std::string(exposure.scenario),
                       .variant = std::move(flaw),
@@ -100,8 +102,8 @@ problem::Recording run_exposure(const problem::Problem& problem, const check::Ex
 }
 
 // What happened up to the violation, as a story, and message by message where it matters.
-void print_path(const problem::Recording& recording, const check::Verdict& verdict,
-                screen::Terminal& terminal) {
+void print_path(const problem::Recording& recording, const properties::Verdict& verdict,
+                terminal::Terminal& terminal) {
   std::vector<trace::Entry> path = recording.entries;
   if (verdict.event != 0) {
     path.resize(std::min<std::size_t>(path.size(), verdict.event));
@@ -112,17 +114,17 @@ void print_path(const problem::Recording& recording, const check::Verdict& verdi
   }
   const bool at_event = verdict.event != 0 && !close_up.empty();
   const std::size_t story_end = at_event ? close_up.back() : path.size();
-  story::print_story(std::span(path).first(story_end), flawed_story_lines_max, terminal);
+  narration::print_story(std::span(path).first(story_end), flawed_story_lines_max, terminal);
   if (!at_event) return;
   terminal.line();
-  terminal.line(terminal.styled(screen::Style::faint, "The last steps, message by message:"));
-  story::print_close_up(std::span(path).subspan(story_end), terminal);
+  terminal.line(terminal.styled(terminal::Style::faint, "The last steps, message by message:"));
+  narration::print_close_up(std::span(path).subspan(story_end), terminal);
   const bool is_shown = trace::belongs_to(trace::Detail::messages, path.back().kind);
   if (!is_shown) {
-    terminal.labelled(story::with_node_colours(trace::columns_of(path.back()), terminal),
+    terminal.labelled(narration::with_node_colours(trace::columns_of(path.back()), terminal),
                       trace::content_of(path.back()));
   }
-  story::print_who_waits(path, std::span(path).subspan(story_end), verdict, "", terminal);
+  narration::print_who_waits(path, std::span(path).subspan(story_end), verdict, "", terminal);
 }
 
 // Where two runs part: the first event that differs.
@@ -133,11 +135,11 @@ std::size_t parting(const std::vector<trace::Entry>& left, const std::vector<tra
 }
 
 void print_reference(const problem::Problem& problem, const problem::Recording& flawed,
-                     const problem::Recording& reference, story::VerdictForm form,
-                     screen::Terminal& terminal) {
+                     const problem::Recording& reference, narration::VerdictForm form,
+                     terminal::Terminal& terminal) {
   const std::size_t start = parting(reference.entries, flawed.entries);
   terminal.line();
-  terminal.line(terminal.styled(screen::Style::strong, "The reference under the same schedule"));
+  terminal.line(terminal.styled(terminal::Style::strong, "The reference under the same schedule"));
   const auto rest = std::span(reference.entries).subspan(start);
   if (!rest.empty()) {
     const bool tells = std::any_of(rest.begin(), rest.end(), [](const trace::Entry& entry) {
@@ -146,36 +148,36 @@ void print_reference(const problem::Problem& problem, const problem::Recording& 
     terminal.line(fmt::format("The two runs are the same until {}ms{}", rest[0].time / 1ms,
                               tells ? "; then the reference goes on:" : "."));
   }
-  story::print_story(rest, reference_story_lines_max, terminal);
+  narration::print_story(rest, reference_story_lines_max, terminal);
   terminal.line();
-  story::tell_verdicts(problem, reference.result, form, terminal);
+  narration::tell_verdicts(problem, reference.result, form, terminal);
 }
 
-using Told = std::optional<story::FlawStory>;
+using Told = std::optional<narration::FlawStory>;
 
 Json told_json(const Told& told) {
-  return told ? story::flaw_story_json(*told) : Json();
+  return told ? narration::flaw_story_json(*told) : Json();
 }
 
-void print_json(const check::Flaw& flaw, const check::Exposure& exposure,
+void print_json(const properties::Flaw& flaw, const properties::Exposure& exposure,
                 const problem::Recording& flawed, const problem::Recording& reference,
-                const Told& told, screen::Terminal& terminal) {
+                const Told& told, terminal::Terminal& terminal) {
   const Json document = {{"flaw", flaw.id},
                          {"story", flaw.story},
                          {"scenario", exposure.scenario},
                          {"seed", exposure.seed},
-                         {"verdict", story::verdict_json(flawed.result.verdicts[0])},
-                         {"reference", story::verdict_json(reference.result.verdicts[0])},
+                         {"verdict", narration::verdict_json(flawed.result.verdicts[0])},
+                         {"reference", narration::verdict_json(reference.result.verdicts[0])},
                          {"told", told_json(told)},
-                         {"trace", story::trace_json(flawed.entries)}};
+                         {"trace", narration::trace_json(flawed.entries)}};
   terminal.line(document.dump());
 }
 
-void print_flaw_head(const problem::Problem& problem, const check::Flaw& flaw,
-                     const check::Exposure& exposure, screen::Terminal& terminal) {
-  const check::PropertyText& property = *find_property(problem, exposure.property);
-  const sim::Scenario& scenario = *find_scenario(problem, exposure.scenario);
-  terminal.line(terminal.styled(screen::Style::strong, flaw.id));
+void print_flaw_head(const problem::Problem& problem, const properties::Flaw& flaw,
+                     const properties::Exposure& exposure, terminal::Terminal& terminal) {
+  const properties::PropertyText& property = *find_property(problem, exposure.property);
+  const simulator::Scenario& scenario = *find_scenario(problem, exposure.scenario);
+  terminal.line(terminal.styled(terminal::Style::strong, flaw.id));
   terminal.paragraph(flaw.story);
   terminal.paragraph(fmt::format("It breaks {} {}: {} ({})", property.id, property.name,
                                  property.sentence, property.source));
@@ -189,12 +191,12 @@ void print_flaw_head(const problem::Problem& problem, const check::Flaw& flaw,
 
 // A flaw that is shown by its schedule may have a way to save all the same: the exploration in
 // which a short search finds the shortest; null if there is none.
-const search::Exploration* nearest_violation(const problem::Problem& problem,
-                                             const check::Flaw& flaw) {
-  search::SearchLimits limits{.states = 2000};
-  const search::Exploration* nearest = nullptr;
-  for (const search::Exploration& one : problem.explorations) {
-    const problem::Path path = story::explored(problem, one, {.flaw = &flaw}, limits).path;
+const model_checker::Exploration* nearest_violation(const problem::Problem& problem,
+                                                    const properties::Flaw& flaw) {
+  model_checker::SearchLimits limits{.states = 2000};
+  const model_checker::Exploration* nearest = nullptr;
+  for (const model_checker::Exploration& one : problem.explorations) {
+    const problem::Path path = narration::explored(problem, one, {.flaw = &flaw}, limits).path;
     if (!path.broken || path.steps.empty()) continue;
     nearest = &one;
     limits.depth = static_cast<std::uint32_t>(path.steps.size() - 1);
@@ -203,8 +205,9 @@ const search::Exploration* nearest_violation(const problem::Problem& problem,
 }
 
 // Whether the search is for what is asked: the property, if one is named, must be judged there.
-const search::Exploration* search_for(const problem::Problem& problem, const check::Flaw& flaw,
-                                      const BreakOptions& options) {
+const model_checker::Exploration* search_for(const problem::Problem& problem,
+                                             const properties::Flaw& flaw,
+                                             const BreakOptions& options) {
   const bool wants_schedule = options.scheduled || options.form.has_value();
   if (wants_schedule || !options.property.empty()) return nullptr;
   const bool wants_way = options.searched || !options.save.empty();
@@ -212,47 +215,47 @@ const search::Exploration* search_for(const problem::Problem& problem, const che
   return find_exploration(problem, flaw.exploration);
 }
 
-int break_by_search(const problem::Problem& problem, const check::Flaw& flaw,
-                    const search::Exploration& exploration, const BreakOptions& options,
-                    const Told& told, screen::Terminal& terminal) {
+int break_by_search(const problem::Problem& problem, const properties::Flaw& flaw,
+                    const model_checker::Exploration& exploration, const BreakOptions& options,
+                    const Told& told, terminal::Terminal& terminal) {
   const problem::Explored found =
       told && told->search == &exploration
           ? told->explored
-          : story::explored(problem, exploration, {.flaw = &flaw}, {.jobs = options.jobs});
+          : narration::explored(problem, exploration, {.flaw = &flaw}, {.jobs = options.jobs});
   DSYS_ASSERT(found.path.broken.has_value());
-  const check::Verdict& verdict = *found.path.broken;
+  const properties::Verdict& verdict = *found.path.broken;
   const std::string implementation = fmt::format("flaw:{}", flaw.id);
   if (!options.save.empty()) {
-    search::save_way(options.save, {.problem = std::string(problem.name),
-                                    .exploration = std::string(exploration.name),
-                                    .opening = exploration.opening_text(),
-                                    .implementation = implementation,
-                                    .steps = found.path.steps});
+    model_checker::save_way(options.save, {.problem = std::string(problem.name),
+                                           .exploration = std::string(exploration.name),
+                                           .opening = exploration.opening_text(),
+                                           .implementation = implementation,
+                                           .steps = found.path.steps});
   }
   if (options.json) {
     Json document = {{"flaw", flaw.id}, {"story", flaw.story}};
-    document.update(story::exploration_members(exploration, found));
-    document.update({{"verdict", story::verdict_json(verdict)},
+    document.update(narration::exploration_members(exploration, found));
+    document.update({{"verdict", narration::verdict_json(verdict)},
                      {"told", told_json(told)},
-                     {"trace", story::trace_json(found.path.entries)}});
+                     {"trace", narration::trace_json(found.path.entries)}});
     terminal.line(document.dump());
     return exit_violation;
   }
-  terminal.line(terminal.styled(screen::Style::strong, flaw.id));
+  terminal.line(terminal.styled(terminal::Style::strong, flaw.id));
   terminal.paragraph(flaw.story);
   terminal.paragraph(fmt::format("It breaks {} {}: {} ({})", verdict.text.id, verdict.text.name,
                                  verdict.text.sentence, verdict.text.source));
-  story::print_exploration(exploration, terminal);
+  narration::print_exploration(exploration, terminal);
   terminal.paragraph(fmt::format("The shortest way to break it has {} (found among {}).",
                                  counted(found.path.steps.size(), "step"),
                                  counted(found.outcome.counts.states, "state")));
   terminal.line();
-  story::print_way(found.path, terminal);
+  narration::print_way(found.path, terminal);
   terminal.line();
-  story::print_broken(verdict, story::at_step(verdict), terminal);
-  story::print_reference_way(problem, exploration, found.path, terminal);
+  narration::print_broken(verdict, narration::at_step(verdict), terminal);
+  narration::print_reference_way(problem, exploration, found.path, terminal);
   terminal.line();
-  const check::Exposure& exposure = flaw.exposures.front();
+  const properties::Exposure& exposure = flaw.exposures.front();
   terminal.paragraph(
       fmt::format("With time, clocks and a larger cluster, as scenario {}: dsys {} "
                   "break {} --schedule",
@@ -262,57 +265,60 @@ int break_by_search(const problem::Problem& problem, const check::Flaw& flaw,
 
 // --- As stories.txt tells it ---
 
-int break_as_told(const problem::Problem& problem, const check::Flaw& flaw,
-                  const BreakOptions& options, const Told& told, screen::Terminal& terminal) {
+int break_as_told(const problem::Problem& problem, const properties::Flaw& flaw,
+                  const BreakOptions& options, const Told& told, terminal::Terminal& terminal) {
   const int status = told->verdict.is_broken() ? exit_violation : exit_fine;
-  const story::TraceForm form = options.form.value_or(story::TraceForm::story);
-  if (form == story::TraceForm::story) {
-    story::print_flaw_story(problem, flaw, *told, options.lanes, terminal);
+  const narration::TraceForm form = options.form.value_or(narration::TraceForm::story);
+  if (form == narration::TraceForm::story) {
+    narration::print_flaw_story(problem, flaw, *told, options.lanes, terminal);
     return status;
   }
-  if (told->search != nullptr && form == story::TraceForm::messages) {
+  if (told->search != nullptr && form == narration::TraceForm::messages) {
     return break_by_search(problem, flaw, *told->search, options, told, terminal);
   }
-  terminal.line(terminal.styled(screen::Style::strong, flaw.id));
-  if (told->search != nullptr) story::print_exploration(*told->search, terminal);
+  terminal.line(terminal.styled(terminal::Style::strong, flaw.id));
+  if (told->search != nullptr) narration::print_exploration(*told->search, terminal);
   if (told->scenario)
     terminal.paragraph(fmt::format("Seed {}: {}", told->seed, told->scenario->title));
   terminal.line();
   const std::size_t end = std::max(told->verdict.event, told->steps.back().note.number);
-  story::print_trace(std::span(told->entries).first(end), story::detail_of(form), terminal);
+  narration::print_trace(std::span(told->entries).first(end), narration::detail_of(form), terminal);
   terminal.line();
-  if (told->verdict.is_broken()) story::print_broken(told->verdict, terminal);
+  if (told->verdict.is_broken()) narration::print_broken(told->verdict, terminal);
   return status;
 }
 
-page::Sight sight_of_break(const problem::Problem& problem, const BreakOptions& options) {
-  const check::Flaw& flaw = problem::flaw_named(problem, options.flaw);
+visualizer::Sight sight_of_break(const problem::Problem& problem, const BreakOptions& options) {
+  const properties::Flaw& flaw = problem::flaw_named(problem, options.flaw);
   const bool wants_other_run = options.scheduled || !options.property.empty();
-  const Told told = wants_other_run ? std::nullopt : story::story_of(problem, flaw, options.jobs);
-  if (told) return page::sight_of_flaw(problem, flaw, *told);
-  const check::Exposure& exposure = exposure_of(flaw, options.property);
-  page::Sight sight = page::sight_of_run(problem, {.flaw = &flaw},
-                                         {.scenario = std::string(exposure.scenario),
-                                          .implementation = fmt::format("flaw:{}", flaw.id),
-                                          .run = {.seed = exposure.seed}},
-                                         {exposure.property});
+  const Told told =
+      wants_other_run ? std::nullopt : narration::story_of(problem, flaw, options.jobs);
+  if (told) return visualizer::sight_of_flaw(problem, flaw, *told);
+  const properties::Exposure& exposure = exposure_of(flaw, options.property);
+  visualizer::Sight sight =
+      visualizer::sight_of_run(problem, {.flaw = &flaw},
+                               {.scenario = std::string(exposure.scenario),
+                                .implementation = fmt::format("flaw:{}", flaw.id),
+                                .run = {.seed = exposure.seed}},
+                               {exposure.property});
   sight.title = flaw.id;
   sight.about = fmt::format("{} {}", flaw.story, sight.about);
   return sight;
 }
 
 int break_flaw(const problem::Problem& problem, const BreakOptions& options,
-               screen::Terminal& terminal) {
+               terminal::Terminal& terminal) {
   if (options.flaw.empty()) return list_flaws(problem, options.json, terminal);
-  const check::Flaw& flaw = problem::flaw_named(problem, options.flaw);
+  const properties::Flaw& flaw = problem::flaw_named(problem, options.flaw);
   study::note_progress(problem.name, [&](study::ProblemProgress& progress) {
     progress.flaws_seen.emplace(flaw.id);
   });
   const bool wants_other_run =
       options.scheduled || options.searched || !options.property.empty() || !options.save.empty();
-  const Told told = wants_other_run ? std::nullopt : story::story_of(problem, flaw, options.jobs);
+  const Told told =
+      wants_other_run ? std::nullopt : narration::story_of(problem, flaw, options.jobs);
   if (told && !options.json) return break_as_told(problem, flaw, options, told, terminal);
-  if (const search::Exploration* const search = search_for(problem, flaw, options)) {
+  if (const model_checker::Exploration* const search = search_for(problem, flaw, options)) {
     return break_by_search(problem, flaw, *search, options, told, terminal);
   }
   if (options.searched) {
@@ -323,28 +329,28 @@ int break_flaw(const problem::Problem& problem, const BreakOptions& options,
         "--save: keeps the way that a search has found; here a schedule is run, which "
         "its seed repeats");
   }
-  const check::Exposure& exposure = exposure_of(flaw, options.property);
+  const properties::Exposure& exposure = exposure_of(flaw, options.property);
   const problem::Recording flawed = run_exposure(problem, exposure, std::string(flaw.id));
   const problem::Recording reference = run_exposure(problem, exposure, std::nullopt);
-  const check::Verdict& verdict = flawed.result.verdicts[0];
+  const properties::Verdict& verdict = flawed.result.verdicts[0];
   if (options.json) {
     print_json(flaw, exposure, flawed, reference, told, terminal);
     return verdict.is_broken() ? exit_violation : exit_fine;
   }
   print_flaw_head(problem, flaw, exposure, terminal);
-  if (options.form && *options.form != story::TraceForm::story) {
-    story::print_trace(
-        flawed.entries,
-        *options.form == story::TraceForm::messages ? trace::Detail::messages : trace::Detail::all,
-        terminal);
+  if (options.form && *options.form != narration::TraceForm::story) {
+    narration::print_trace(flawed.entries,
+                           *options.form == narration::TraceForm::messages ? trace::Detail::messages
+                                                                           : trace::Detail::all,
+                           terminal);
   } else {
     print_path(flawed, verdict, terminal);
   }
   terminal.line();
-  if (verdict.is_broken()) story::print_broken(verdict, terminal);
+  if (verdict.is_broken()) narration::print_broken(verdict, terminal);
   print_reference(problem, flawed, reference, options.verdicts, terminal);
   terminal.line();
-  story::print_command(
+  narration::print_command(
       "The whole run: ",
       fmt::format("dsys {} demo --scenario {} --seed {} --impl flaw:{} --trace all", problem.name,
                   exposure.scenario, exposure.seed, flaw.id),
@@ -353,7 +359,7 @@ int break_flaw(const problem::Problem& problem, const BreakOptions& options,
 }
 
 int drawn_break(const problem::Problem& problem, const BreakOptions& options,
-                const page::Pictures& pictures, screen::Terminal& terminal) {
+                const visualizer::Pictures& pictures, terminal::Terminal& terminal) {
   if (options.flaw.empty()) {
     throw UsageError(fmt::format("--{}: draws one flaw; name it, `dsys {} break` lists them",
                                  pictures.option(), problem.name));
@@ -393,18 +399,18 @@ int break_command(const problem::Problem& problem, const LiveVerbs* live, const 
       .excludes("--trace")
       .excludes("--verdicts");
   parser.add_flag("--json", options.json, "one JSON document");
-  page::Pictures pictures;
+  visualizer::Pictures pictures;
   add_diagram_options(parser, pictures);
   parser.parse(fmt::format("dsys {} break", problem.name), words);
   options.jobs = cores();
   if (!trace_word.empty()) options.form = trace_form(trace_word);
   options.lanes = lanes.choice();
   if (each_verdict) {
-    options.verdicts = story::VerdictForm::each;
+    options.verdicts = narration::VerdictForm::each;
     options.scheduled = true;
   }
-  pictures.settle(options.json, options.form.value_or(story::TraceForm::story));
-  screen::Terminal terminal;
+  pictures.settle(options.json, options.form.value_or(narration::TraceForm::story));
+  terminal::Terminal terminal;
   if (pictures.are_wanted() && engine.options.are_given()) refuse_on_engine(pictures.option());
   if (options.searched && engine.options.are_given()) refuse_on_engine("search");
   if (options.searched && pictures.are_wanted()) {
@@ -414,9 +420,9 @@ int break_command(const problem::Problem& problem, const LiveVerbs* live, const 
   if (pictures.are_wanted())
     return finished(terminal, drawn_break(problem, options, pictures, terminal));
   const bool streams = engine.options.are_given() && !options.flaw.empty();
-  const screen::Paging paging(
+  const terminal::Paging paging(
       terminal,
-      !streams && is_for_pager(options.form.value_or(story::TraceForm::story), options.json));
+      !streams && is_for_pager(options.form.value_or(narration::TraceForm::story), options.json));
   if (!engine.options.are_given())
     return finished(terminal, break_flaw(problem, options, terminal));
   if (!options.save.empty()) refuse_on_engine("save");
@@ -424,9 +430,9 @@ int break_command(const problem::Problem& problem, const LiveVerbs* live, const 
                   EngineWords::built_in(live).break_flaw(engine.options, options, terminal));
 }
 
-Json flaw_json(const check::Flaw& flaw, std::span<const check::Exposure> exposures) {
+Json flaw_json(const properties::Flaw& flaw, std::span<const properties::Exposure> exposures) {
   Json breaks = Json::array();
-  for (const check::Exposure& one : exposures) {
+  for (const properties::Exposure& one : exposures) {
     breaks.push_back({{"property", one.property}, {"scenario", one.scenario}, {"seed", one.seed}});
   }
   return {{"id", flaw.id}, {"story", flaw.story}, {"breaks", breaks}};

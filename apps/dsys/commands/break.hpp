@@ -18,13 +18,13 @@ struct BreakOptions {
   bool searched = false;   // or the shortest way that a search finds
   std::string save;        // a file for the way that the search has found
   unsigned jobs = 1;
-  std::optional<story::TraceForm> form;
-  story::VerdictForm verdicts = story::VerdictForm::brief;
-  story::LaneChoice lanes = story::LaneChoice::by_screen;  // of its story
+  std::optional<narration::TraceForm> form;
+  narration::VerdictForm verdicts = narration::VerdictForm::brief;
+  narration::LaneChoice lanes = narration::LaneChoice::by_screen;  // of its story
   bool json = false;
 };
 
 // One element of "flaws" in the output of `break --json`.
-Json flaw_json(const check::Flaw& flaw, std::span<const check::Exposure> exposures);
+Json flaw_json(const properties::Flaw& flaw, std::span<const properties::Exposure> exposures);
 
 }  // namespace dsys::cli

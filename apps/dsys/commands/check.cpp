@@ -44,29 +44,29 @@ namespace {
 
 // What many seeds of one scenario came to.
 struct Sweep {
-  const sim::Scenario* scenario = nullptr;
+  const simulator::Scenario* scenario = nullptr;
   std::uint64_t events = 0;
   std::map<std::string_view, std::uint64_t> seen;  // sometimes-properties: in how many seeds
   std::map<std::string_view, std::uint64_t> not_judged{};  // the same, of runs that were too short
   std::uint64_t broken_seeds = 0;
-  std::optional<story::Breakdown> first{};  // of the first broken seed
+  std::optional<narration::Breakdown> first{};  // of the first broken seed
 };
 
-void add_run(Sweep& sweep, const check::RunResult& result, const check::RunOptions& run) {
+void add_run(Sweep& sweep, const properties::RunResult& result, const properties::RunOptions& run) {
   sweep.events += result.events;
-  for (const check::Verdict& one : result.verdicts) {
-    if (one.outcome == check::Verdict::Outcome::not_judged) ++sweep.not_judged[one.text.id];
-    if (one.text.kind != check::PropertyKind::sometimes) continue;
-    sweep.seen[one.text.id] += one.outcome == check::Verdict::Outcome::seen ? 1 : 0;
+  for (const properties::Verdict& one : result.verdicts) {
+    if (one.outcome == properties::Verdict::Outcome::not_judged) ++sweep.not_judged[one.text.id];
+    if (one.text.kind != properties::PropertyKind::sometimes) continue;
+    sweep.seen[one.text.id] += one.outcome == properties::Verdict::Outcome::seen ? 1 : 0;
   }
   if (result.is_fine()) return;
   ++sweep.broken_seeds;
   if (sweep.first && run.seed > sweep.first->run.seed) return;
-  sweep.first = story::breakdown_of(*sweep.scenario, run, result);
+  sweep.first = narration::breakdown_of(*sweep.scenario, run, result);
 }
 
 // The seeds are shared out among the jobs; the sums do not depend on who ran which.
-Sweep sweep_scenario(const problem::Problem& problem, const sim::Scenario& scenario,
+Sweep sweep_scenario(const problem::Problem& problem, const simulator::Scenario& scenario,
                      const problem::ImplementationChoice& choice, const CheckOptions& options,
                      CheckProgress& progress) {
   Sweep sweep{.scenario = &scenario, .seen = {}};
@@ -82,14 +82,14 @@ Sweep sweep_scenario(const problem::Problem& problem, const sim::Scenario& scena
     progress.show(++done, options.seeds);
     return true;
   });
-  if (sweep.first) story::shrink(*sweep.first, problem, choice);
+  if (sweep.first) narration::shrink(*sweep.first, problem, choice);
   return sweep;
 }
 
 // Of the witnesses, unless each is asked for, only those that no seed has shown.
 void print_counts(const problem::Problem& problem, const Sweep& sweep, const CheckOptions& options,
-                  screen::Terminal& terminal) {
-  const bool is_brief = options.verdicts == story::VerdictForm::brief;
+                  terminal::Terminal& terminal) {
+  const bool is_brief = options.verdicts == narration::VerdictForm::brief;
   const std::string all = counted(options.seeds, "seed");
   std::vector<std::string_view> unseen;
   for (const auto& [id, seeds] : sweep.seen) {
@@ -114,18 +114,18 @@ void print_counts(const problem::Problem& problem, const Sweep& sweep, const Che
 }
 
 void print_sweep(const problem::Problem& problem, const Sweep& sweep, const CheckOptions& options,
-                 screen::Terminal& terminal) {
+                 terminal::Terminal& terminal) {
   const bool fine = sweep.broken_seeds == 0;
-  terminal.line(fmt::format(
-      "  {} {:<9} {:<24} {:>13} {:>19}",
-      terminal.styled(fine ? screen::Style::good : screen::Style::bad, fine ? "holds " : "BROKEN"),
-      sweep.scenario->id, sweep.scenario->name, counted(options.seeds, "seed"),
-      counted(sweep.events, "event")));
+  terminal.line(fmt::format("  {} {:<9} {:<24} {:>13} {:>19}",
+                            terminal.styled(fine ? terminal::Style::good : terminal::Style::bad,
+                                            fine ? "holds " : "BROKEN"),
+                            sweep.scenario->id, sweep.scenario->name,
+                            counted(options.seeds, "seed"), counted(sweep.events, "event")));
   print_counts(problem, sweep, options, terminal);
   if (fine) return;
   terminal.line(fmt::format("         in {} of {}, first in seed {}:", sweep.broken_seeds,
                             counted(options.seeds, "seed"), sweep.first->run.seed));
-  story::print_breakdown(problem, *sweep.first, options.implementation, terminal);
+  narration::print_breakdown(problem, *sweep.first, options.implementation, terminal);
 }
 
 Json sweep_json(const problem::Problem& problem, const Sweep& sweep, const CheckOptions& options) {
@@ -134,60 +134,60 @@ Json sweep_json(const problem::Problem& problem, const Sweep& sweep, const Check
                {"events", sweep.events},
                {"broken_seeds", sweep.broken_seeds},
                {"first_broken_seed", sweep.first ? Json(sweep.first->run.seed) : Json()}};
-  json.update(story::breakdown_members(problem, sweep.first, options.implementation));
+  json.update(narration::breakdown_members(problem, sweep.first, options.implementation));
   json.update({{"seen", sweep.seen}, {"not_judged", sweep.not_judged}});
   return json;
 }
 
-std::vector<const sim::Scenario*> chosen_scenarios(const problem::Problem& problem,
-                                                   const std::string& word) {
+std::vector<const simulator::Scenario*> chosen_scenarios(const problem::Problem& problem,
+                                                         const std::string& word) {
   if (!word.empty()) return scenarios_named(problem, word);
-  std::vector<const sim::Scenario*> all;
-  for (const sim::Scenario& one : problem.scenarios) all.push_back(&one);
+  std::vector<const simulator::Scenario*> all;
+  for (const simulator::Scenario& one : problem.scenarios) all.push_back(&one);
   return all;
 }
 
 // --- Explorations ---
 
-std::vector<const search::Exploration*> chosen_explorations(const problem::Problem& problem,
-                                                            const std::string& word) {
+std::vector<const model_checker::Exploration*> chosen_explorations(const problem::Problem& problem,
+                                                                   const std::string& word) {
   if (word.empty()) return {};
-  if (word != "all") return {&story::exploration_named(problem, word)};
-  std::vector<const search::Exploration*> all;
-  for (const search::Exploration& one : problem.explorations) all.push_back(&one);
+  if (word != "all") return {&narration::exploration_named(problem, word)};
+  std::vector<const model_checker::Exploration*> all;
+  for (const model_checker::Exploration& one : problem.explorations) all.push_back(&one);
   return all;
 }
 
-std::string_view how_it_ended(search::SearchEnd end) {
+std::string_view how_it_ended(model_checker::SearchEnd end) {
   switch (end) {
-    case search::SearchEnd::states:
+    case model_checker::SearchEnd::states:
       return "; stopped at its limit of states";
-    case search::SearchEnd::transitions:
+    case model_checker::SearchEnd::transitions:
       return "; stopped at its limit of transitions";
-    case search::SearchEnd::calls:
+    case model_checker::SearchEnd::calls:
       return "; stopped at its limit of calls";
-    case search::SearchEnd::memory:
+    case model_checker::SearchEnd::memory:
       return "; stopped at its limit of memory";
     default:
       return "";
   }
 }
 
-void print_explored(const problem::Problem& problem, const search::Exploration& exploration,
+void print_explored(const problem::Problem& problem, const model_checker::Exploration& exploration,
                     const problem::Explored& explored, double seconds, const CheckOptions& options,
-                    screen::Terminal& terminal) {
+                    terminal::Terminal& terminal) {
   if (explored.failure) {
     terminal.line(
-        fmt::format("  {} {}", terminal.styled(screen::Style::bad, "FAILED"), exploration.name));
-    story::print_failure(*explored.failure, terminal);
+        fmt::format("  {} {}", terminal.styled(terminal::Style::bad, "FAILED"), exploration.name));
+    narration::print_failure(*explored.failure, terminal);
     return;
   }
-  const search::SearchCounts& counts = explored.outcome.counts;
-  const bool fine = explored.outcome.end != search::SearchEnd::violation;
-  terminal.line(fmt::format(
-      "  {} {:<20} {:>9} states {:>10} transitions {:>6.1f}s",
-      terminal.styled(fine ? screen::Style::good : screen::Style::bad, fine ? "holds " : "BROKEN"),
-      exploration.name, counts.states, counts.transitions, seconds));
+  const model_checker::SearchCounts& counts = explored.outcome.counts;
+  const bool fine = explored.outcome.end != model_checker::SearchEnd::violation;
+  terminal.line(fmt::format("  {} {:<20} {:>9} states {:>10} transitions {:>6.1f}s",
+                            terminal.styled(fine ? terminal::Style::good : terminal::Style::bad,
+                                            fine ? "holds " : "BROKEN"),
+                            exploration.name, counts.states, counts.transitions, seconds));
   terminal.paragraph(fmt::format("{} deep; {}; {}{}", counted(counts.depth, "step"),
                                  counted(exploration.nodes, "node"), exploration.bounds_text(),
                                  how_it_ended(explored.outcome.end)),
@@ -203,12 +203,12 @@ void print_explored(const problem::Problem& problem, const search::Exploration& 
   }
   if (fine) return;
   terminal.line();
-  story::print_exploration(exploration, terminal);
+  narration::print_exploration(exploration, terminal);
   terminal.paragraph(fmt::format("A shortest way to the violation, {}:",
                                  counted(explored.path.steps.size(), "step")));
-  story::print_way(explored.path, terminal);
+  narration::print_way(explored.path, terminal);
   terminal.line();
-  story::print_end_of_way(explored.path, terminal);
+  narration::print_end_of_way(explored.path, terminal);
   if (options.save.empty()) {
     const std::string word = shell_quote(options.implementation);
     terminal.paragraph(
@@ -220,18 +220,18 @@ void print_explored(const problem::Problem& problem, const search::Exploration& 
   }
 }
 
-page::Sight sight_of_breakdown(const problem::Problem& problem,
-                               const problem::ImplementationChoice& choice,
-                               const story::Breakdown& breakdown) {
-  story::RunSpec again{.scenario = std::string(breakdown.scenario->name),
-                       .implementation = choice.word(),
-                       .run = breakdown.run};
+visualizer::Sight sight_of_breakdown(const problem::Problem& problem,
+                                     const problem::ImplementationChoice& choice,
+                                     const narration::Breakdown& breakdown) {
+  narration::RunSpec again{.scenario = std::string(breakdown.scenario->name),
+                           .implementation = choice.word(),
+                           .run = breakdown.run};
   if (breakdown.shrunk)
-    again = story::shrunk_demo(again.scenario, again.implementation, *breakdown.shrunk);
+    again = narration::shrunk_demo(again.scenario, again.implementation, *breakdown.shrunk);
   std::vector<std::string_view> judged;
-  if (!breakdown.broken.empty()) judged = {story::first_broken(breakdown.broken)};
-  page::Sight sight = page::sight_of_run(problem, choice, again, judged);
-  if (breakdown.shrunk) sight.about += " " + story::shrunk_sentence(problem, *breakdown.shrunk);
+  if (!breakdown.broken.empty()) judged = {narration::first_broken(breakdown.broken)};
+  visualizer::Sight sight = visualizer::sight_of_run(problem, choice, again, judged);
+  if (breakdown.shrunk) sight.about += " " + narration::shrunk_sentence(problem, *breakdown.shrunk);
   return sight;
 }
 
@@ -242,26 +242,26 @@ struct Findings {
   Json explorations = Json::array();
   std::uint64_t states = 0;
   std::uint64_t transitions = 0;
-  std::vector<story::Breakdown> breakdowns;
-  std::vector<std::pair<const search::Exploration*, problem::Path>> ways;
+  std::vector<narration::Breakdown> breakdowns;
+  std::vector<std::pair<const model_checker::Exploration*, problem::Path>> ways;
 };
 
 void check_seeds(const problem::Problem& problem, const problem::ImplementationChoice& choice,
-                 const CheckOptions& options, Findings& findings, screen::Terminal& terminal) {
+                 const CheckOptions& options, Findings& findings, terminal::Terminal& terminal) {
   const auto scenarios = chosen_scenarios(problem, options.scenario);
-  for (const sim::Scenario* scenario : scenarios)
+  for (const simulator::Scenario* scenario : scenarios)
     problem::check_nodes(*scenario, options.run.nodes);
   if (!options.json) {
     const std::string seeds = options.seeds == 1
                                   ? fmt::format("seed {}", options.first_seed)
                                   : fmt::format("seeds {} to {}", options.first_seed,
                                                 options.first_seed + options.seeds - 1);
-    terminal.line(terminal.styled(screen::Style::strong,
+    terminal.line(terminal.styled(terminal::Style::strong,
                                   fmt::format("{}: {}, {}", problem.title, choice.text(), seeds)));
   }
   CheckProgress progress(scenarios);
   if (progress.is_worth_weighing(options)) progress.weigh(problem, choice, options);
-  for (const sim::Scenario* scenario : scenarios) {
+  for (const simulator::Scenario* scenario : scenarios) {
     const Sweep sweep = sweep_scenario(problem, *scenario, choice, options, progress);
     progress.finish_scenario();
     findings.violation = findings.violation || sweep.broken_seeds > 0;
@@ -270,7 +270,7 @@ void check_seeds(const problem::Problem& problem, const problem::ImplementationC
       findings.scenarios.push_back(sweep_json(problem, sweep, options));
     } else {
       print_sweep(problem, sweep, options, terminal);
-      check::RunOptions shown = options.run;
+      properties::RunOptions shown = options.run;
       shown.seed = sweep.first ? sweep.first->run.seed : options.first_seed;
       print_remarks(problem, *scenario, shown, terminal);
     }
@@ -278,66 +278,67 @@ void check_seeds(const problem::Problem& problem, const problem::ImplementationC
 }
 
 void check_faults(const problem::Problem& problem, const problem::ImplementationChoice& choice,
-                  const CheckOptions& options, Findings& findings, screen::Terminal& terminal) {
+                  const CheckOptions& options, Findings& findings, terminal::Terminal& terminal) {
   const auto scenarios = chosen_scenarios(problem, options.scenario);
-  for (const sim::Scenario* scenario : scenarios)
+  for (const simulator::Scenario* scenario : scenarios)
     problem::check_nodes(*scenario, options.run.nodes);
   if (!options.json) {
-    terminal.line(terminal.styled(screen::Style::strong,
+    terminal.line(terminal.styled(terminal::Style::strong,
                                   fmt::format("{}: {}, every fault at every moment of seed {}",
                                               problem.title, choice.text(), options.first_seed)));
   }
   CheckProgress progress(scenarios);
   if (progress.is_worth_weighing(options)) progress.weigh(problem, choice, options);
-  story::FaultSweepOptions sweep{
+  narration::FaultSweepOptions sweep{
       .run = options.run, .jobs = options.jobs, .progress = [&](std::size_t done, std::size_t of) {
         progress.show(done, of);
       }};
   sweep.run.seed = options.first_seed;
-  for (const sim::Scenario* scenario : scenarios) {
-    const story::EveryFault tried = story::try_every_fault(problem, *scenario, choice, sweep);
+  for (const simulator::Scenario* scenario : scenarios) {
+    const narration::EveryFault tried =
+        narration::try_every_fault(problem, *scenario, choice, sweep);
     progress.finish_scenario();
     findings.violation = findings.violation || tried.broken_runs > 0;
     if (tried.first) findings.breakdowns.push_back(*tried.first);
     if (options.json) {
       findings.every_fault.push_back(
-          story::every_fault_json(problem, tried, options.implementation));
+          narration::every_fault_json(problem, tried, options.implementation));
     } else {
-      story::print_every_fault(problem, tried, options.implementation, terminal);
-      if (!options.scenario.empty()) story::print_moments(tried, terminal);
+      narration::print_every_fault(problem, tried, options.implementation, terminal);
+      if (!options.scenario.empty()) narration::print_moments(tried, terminal);
     }
   }
 }
 
 void check_orders(const problem::Problem& problem, const problem::ImplementationChoice& choice,
-                  const CheckOptions& options, Findings& findings, screen::Terminal& terminal) {
+                  const CheckOptions& options, Findings& findings, terminal::Terminal& terminal) {
   const auto explorations = chosen_explorations(problem, options.exploration);
   if (explorations.empty()) return;
   if (!options.json) {
     terminal.line(terminal.styled(
-        screen::Style::strong,
+        terminal::Style::strong,
         fmt::format("{}: {}, every order of events", problem.title, choice.text())));
   }
-  for (const search::Exploration* one : explorations) {
+  for (const model_checker::Exploration* one : explorations) {
     const auto begin = std::chrono::steady_clock::now();
     const problem::Explored result =
-        story::explored(problem, *one, choice, options.limits, {.names = !options.names_apart});
+        narration::explored(problem, *one, choice, options.limits, {.names = !options.names_apart});
     const std::chrono::duration<double> time = std::chrono::steady_clock::now() - begin;
     findings.states += result.outcome.counts.states;
     findings.transitions += result.outcome.counts.transitions;
     const bool is_first = !findings.violation;
-    const bool has_way = result.outcome.end == search::SearchEnd::violation;
+    const bool has_way = result.outcome.end == model_checker::SearchEnd::violation;
     findings.violation = findings.violation || has_way || result.failure;
     if (has_way) findings.ways.emplace_back(one, result.path);
     if (has_way && is_first && !options.save.empty()) {
-      search::save_way(options.save, {.problem = std::string(problem.name),
-                                      .exploration = std::string(one->name),
-                                      .opening = one->opening_text(),
-                                      .implementation = options.implementation,
-                                      .steps = result.path.steps});
+      model_checker::save_way(options.save, {.problem = std::string(problem.name),
+                                             .exploration = std::string(one->name),
+                                             .opening = one->opening_text(),
+                                             .implementation = options.implementation,
+                                             .steps = result.path.steps});
     }
     if (options.json) {
-      Json json = story::exploration_members(*one, result);
+      Json json = narration::exploration_members(*one, result);
       json["seconds"] = Json::fixed(time.count(), 3);
       findings.explorations.push_back(std::move(json));
     } else {
@@ -347,8 +348,8 @@ void check_orders(const problem::Problem& problem, const problem::Implementation
 }
 
 Findings checked_by(const problem::Problem& problem, const problem::ImplementationChoice& choice,
-                    const CheckOptions& options, screen::Terminal& terminal) {
-  if (!options.save.empty()) (void)screen::Terminal("--save", options.save);  // before the work
+                    const CheckOptions& options, terminal::Terminal& terminal) {
+  if (!options.save.empty()) (void)terminal::Terminal("--save", options.save);  // before the work
   Findings findings;
   if (options.every_fault) {
     check_faults(problem, choice, options, findings, terminal);
@@ -374,27 +375,27 @@ Findings checked_by(const problem::Problem& problem, const problem::Implementati
 }
 
 int check_problem(const problem::Problem& problem, const CheckOptions& options,
-                  screen::Terminal& terminal) {
+                  terminal::Terminal& terminal) {
   const problem::ImplementationChoice choice =
       problem::implementation_named(problem, options.implementation);
   return checked_by(problem, choice, options, terminal).violation ? exit_violation : exit_fine;
 }
 
 int check_and_draw(const problem::Problem& problem, const CheckOptions& options,
-                   const page::Pictures& pictures, screen::Terminal& terminal) {
+                   const visualizer::Pictures& pictures, terminal::Terminal& terminal) {
   const problem::ImplementationChoice choice =
       problem::implementation_named(problem, options.implementation);
   const Findings findings =
-      checked_by(problem, choice, options, page::Report(pictures, terminal).terminal());
-  page::Album album{.title = fmt::format("dsys {} check: {}", problem.name, choice.text()),
-                    .if_empty = findings.violation
-                                    ? "The program could not be searched: there is no run to show."
-                                    : "Nothing was found that breaks a guarantee."};
-  for (const story::Breakdown& one : findings.breakdowns)
+      checked_by(problem, choice, options, visualizer::Report(pictures, terminal).terminal());
+  visualizer::Album album{
+      .title = fmt::format("dsys {} check: {}", problem.name, choice.text()),
+      .if_empty = findings.violation ? "The program could not be searched: there is no run to show."
+                                     : "Nothing was found that breaks a guarantee."};
+  for (const narration::Breakdown& one : findings.breakdowns)
     album.sights.push_back(sight_of_breakdown(problem, choice, one));
   for (const auto& [search, way] : findings.ways) {
-    album.sights.push_back(
-        page::sight_of_way(problem, choice, {.exploration = std::string(search->name)}, way.steps));
+    album.sights.push_back(visualizer::sight_of_way(
+        problem, choice, {.exploration = std::string(search->name)}, way.steps));
   }
   terminal.flush();  // whatever becomes of the files
   pictures.draw(album, terminal);
@@ -464,18 +465,18 @@ int check_command(const problem::Problem& problem, const Words& words) {
                   "an exploration tells nodes apart that play the same part");
   parser.add_flag("--verdicts", each_verdict, "in how many seeds each witness was seen");
   parser.add_flag("--json", options.json, "one JSON document");
-  page::Pictures pictures;
+  visualizer::Pictures pictures;
   add_diagram_options(parser, pictures);
   parser.parse(fmt::format("dsys {} check", problem.name), words);
   pictures.settle(options.json);
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   player.yield_scenario_file(options.scenario);
   const auto implementation = player.named(problem, parser, options.scenario, terminal);
   if (!implementation) return finished(terminal, exit_violation);
   options.implementation = *implementation;
   check_together(parser, options);
   choose_seeds_or_searches(parser, options);
-  if (each_verdict) options.verdicts = story::VerdictForm::each;
+  if (each_verdict) options.verdicts = narration::VerdictForm::each;
   options.run = run.options();
   options.seeds = parse_whole("--seeds", seeds, 1, 1'000'000'000);
   options.first_seed = parse_whole("--seed", first, 0, seed_max - options.seeds);

@@ -16,14 +16,14 @@ struct CheckOptions {
   std::uint64_t first_seed = 1;
   std::uint64_t seeds = 100;
   unsigned jobs = 1;
-  check::RunOptions run;
+  properties::RunOptions run;
   bool runs_seeds = true;
-  bool every_fault = false;         // the first seed again, with each fault at each moment
-  std::string exploration = "all";  // one by its name; empty: none
-  search::SearchLimits limits;      // of each
-  bool names_apart = false;         // also those of symmetric nodes
-  std::string save;                 // a file for the way to a violation
-  story::VerdictForm verdicts = story::VerdictForm::brief;
+  bool every_fault = false;            // the first seed again, with each fault at each moment
+  std::string exploration = "all";     // one by its name; empty: none
+  model_checker::SearchLimits limits;  // of each
+  bool names_apart = false;            // also those of symmetric nodes
+  std::string save;                    // a file for the way to a violation
+  narration::VerdictForm verdicts = narration::VerdictForm::brief;
   bool json = false;
 };
 

@@ -51,7 +51,7 @@ int history_command(const Words& words);
 
 // Flushes the terminal, which throws UsageError if the output cannot be written, and returns
 // `status`.
-inline int finished(screen::Terminal& terminal, int status) {
+inline int finished(terminal::Terminal& terminal, int status) {
   terminal.finish();
   return status;
 }

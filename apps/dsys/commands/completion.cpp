@@ -76,7 +76,7 @@ Words choices_in(std::string help) {
 void offer_flaws(const problem::Problem& problem, std::string_view before, Offers& offers) {
   const std::string own = fmt::format("{}.", problem.name);
   const bool is_long = offers.begun.starts_with(fmt::format("{}{}", before, own));
-  for (const check::Flaw& flaw : problem.flaws) {
+  for (const properties::Flaw& flaw : problem.flaws) {
     const bool is_cut = !is_long && flaw.id.starts_with(own);
     offers.add(fmt::format("{}{}", before, flaw.id.substr(is_cut ? own.size() : 0)), flaw.story);
   }
@@ -93,7 +93,7 @@ void offer_players(const problem::Problem& problem, Offers& offers) {
 // Each by as many words of its head as tell it from those before it.
 void offer_sections(const problem::Problem& problem, Offers& offers) {
   Words earlier;
-  for (const screen::Section& section : screen::sections_of(problem.reading)) {
+  for (const terminal::Section& section : terminal::sections_of(problem.reading)) {
     const std::string head = in_small_letters(section.head);
     std::size_t end = head.find_first_of(" ,:");
     const auto begins_alike = [&](const std::string& other) {
@@ -119,7 +119,7 @@ void offer_of_grade(const problem::Problem& problem, const OptionUsage& option, 
 void offer_of_problem(const problem::Problem& problem, const OptionUsage& option, Offers& offers) {
   const std::string& name = option.name;
   if (takes_kind(option, "SCENARIO") || (name == "--scenario" && takes_kind(option, "NAME"))) {
-    for (const sim::Scenario& one : problem.scenarios) offers.add(one.name, one.title);
+    for (const simulator::Scenario& one : problem.scenarios) offers.add(one.name, one.title);
   }
   if (takes_kind(option, "FLAW") || name == "--flaw") offer_flaws(problem, "", offers);
   if (takes_kind(option, "IMPL")) offer_players(problem, offers);
@@ -127,10 +127,12 @@ void offer_of_problem(const problem::Problem& problem, const OptionUsage& option
   if (name == "--engine") offers.add(problem.engine);
   if (name == "--explore") {
     offers.add("all");
-    for (const search::Exploration& one : problem.explorations) offers.add(one.name, one.title);
+    for (const model_checker::Exploration& one : problem.explorations)
+      offers.add(one.name, one.title);
   }
   if (name == "--property") {
-    for (const check::Property& one : problem.properties) offers.add(one.text.id, one.text.name);
+    for (const properties::Property& one : problem.properties)
+      offers.add(one.text.id, one.text.name);
   }
   offer_of_grade(problem, option, offers);
 }
@@ -242,7 +244,7 @@ void offer_after(const Commands& commands, Words typed, Offers& offers) {
   offers.add("--version", "says version and commit");
 }
 
-int print_completions(const Commands& commands, Words typed, screen::Terminal& terminal) {
+int print_completions(const Commands& commands, Words typed, terminal::Terminal& terminal) {
   if (typed.empty()) typed.emplace_back();
   Offers offers{.begun = typed.back()};
   typed.pop_back();
@@ -252,7 +254,7 @@ int print_completions(const Commands& commands, Words typed, screen::Terminal& t
   return exit_fine;
 }
 
-int print_completion_script(std::string_view shell, screen::Terminal& terminal) {
+int print_completion_script(std::string_view shell, terminal::Terminal& terminal) {
   const std::string_view script = text_of(shells::embedded_files, fmt::format("dsys.{}", shell));
   if (script.empty()) refuse_choice("completion", shell, {"bash", "zsh", "fish"});
   terminal.part(script);
@@ -262,7 +264,7 @@ int print_completion_script(std::string_view shell, screen::Terminal& terminal) 
 }  // namespace
 
 int completion_command(const Commands& commands, const Words& words) {
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   if (!words.empty() && words[0] == "--of") {  // whatever follows is no option of this command
     const Words typed(words.begin() + 1, words.end());
     return finished(terminal, print_completions(commands, typed, terminal));

@@ -42,10 +42,10 @@ namespace {
 // A demo is to be read on one screen or two.
 constexpr std::size_t demo_story_lines_max = 60;
 
-void print_setting(const Chosen& chosen, const DemoOptions& options, screen::Terminal& terminal) {
-  const sim::Scenario& scenario = *chosen.scenario;
+void print_setting(const Chosen& chosen, const DemoOptions& options, terminal::Terminal& terminal) {
+  const simulator::Scenario& scenario = *chosen.scenario;
   terminal.paragraph(terminal.styled(
-      screen::Style::faint,
+      terminal::Style::faint,
       fmt::format("Scenario {} ({}), {}, seed {}, {}; {}.", scenario.name, scenario.id,
                   counted(options.run.nodes.value_or(scenario.nodes), "node"), options.run.seed,
                   chosen.implementation.text(), scenario.link.describe())));
@@ -53,12 +53,12 @@ void print_setting(const Chosen& chosen, const DemoOptions& options, screen::Ter
 
 // Its point, and what one needs to follow it. A story has its setting at the end.
 void print_head(const problem::Problem& problem, const Chosen& chosen, const DemoOptions& options,
-                const check::Outset& outset, screen::Terminal& terminal) {
-  const sim::Scenario& scenario = *chosen.scenario;
-  terminal.paragraph(
-      terminal.styled(screen::Style::strong, fmt::format("{}: {}", problem.title, scenario.title)));
+                const properties::Outset& outset, terminal::Terminal& terminal) {
+  const simulator::Scenario& scenario = *chosen.scenario;
+  terminal.paragraph(terminal.styled(terminal::Style::strong,
+                                     fmt::format("{}: {}", problem.title, scenario.title)));
   if (!scenario.look_for.empty()) terminal.paragraph(fmt::format("Watch: {}", scenario.look_for));
-  if (options.form != story::TraceForm::story) {
+  if (options.form != narration::TraceForm::story) {
     print_setting(chosen, options, terminal);
   } else if (options.implementation != "reference") {
     const bool is_other_way = chosen.implementation.alternative != nullptr;
@@ -67,7 +67,7 @@ void print_head(const problem::Problem& problem, const Chosen& chosen, const Dem
   }
   // The others are named by their scenario.
   if (outset.has_nodes_under_test && !problem.configuration.empty()) {
-    terminal.paragraph(terminal.styled(screen::Style::faint,
+    terminal.paragraph(terminal.styled(terminal::Style::faint,
                                        fmt::format("{}", fmt::join(problem.configuration, " "))));
   }
   if (options.run.script) {
@@ -79,7 +79,7 @@ void print_head(const problem::Problem& problem, const Chosen& chosen, const Dem
     terminal.paragraph(fmt::format("Without {}.", fmt::join(options.run.absent, ", ")));
   }
   constexpr std::size_t drawn_told_max = 6;  // the story tells each of them when it strikes
-  if (options.form == story::TraceForm::story && outset.drawn_faults.size() > drawn_told_max) {
+  if (options.form == narration::TraceForm::story && outset.drawn_faults.size() > drawn_told_max) {
     terminal.paragraph(
         fmt::format("Drawn from the seed: {} faults and remedies.", outset.drawn_faults.size()));
   } else {
@@ -94,17 +94,17 @@ void print_head(const problem::Problem& problem, const Chosen& chosen, const Dem
 class Showing final : public Observer {
  public:
   Showing(const problem::Problem& problem, const Chosen& chosen, const DemoOptions& options,
-          screen::Terminal& terminal)
+          terminal::Terminal& terminal)
       : problem_(problem), chosen_(chosen), options_(options), terminal_(terminal) {}
 
-  check::RunResult as_metrics() {
+  properties::RunResult as_metrics() {
     const problem::Recording recording = run();
     terminal_.part(recording.metrics + '\n');
     return recording.result;
   }
 
   // One line; what is known only at the end stands behind the trace.
-  check::RunResult as_document() {
+  properties::RunResult as_document() {
     Json head = {{"problem", problem_.name},
                  {"scenario", chosen_.scenario->name},
                  {"scenario_id", chosen_.scenario->id},
@@ -122,50 +122,50 @@ class Showing final : public Observer {
       held.clear();
     };
     const problem::Recording recording = run();
-    const check::RunResult& result = recording.result;
+    const properties::RunResult& result = recording.result;
     const std::string answer = answer_of_run();
     terminal_.part(held);
     Json tail = {
         {"script", result.script},        {"without", options_.run.absent},
         {"events", result.events},        {"time_ns", result.ending.time.count()},
-        {"violation", !result.is_fine()}, {"failure", story::failure_json(result.failure)}};
+        {"violation", !result.is_fine()}, {"failure", narration::failure_json(result.failure)}};
     if (!answer.empty()) tail["answer"] = answer;
-    tail["verdicts"] = Json::array_of(result.verdicts, story::verdict_json);
+    tail["verdicts"] = Json::array_of(result.verdicts, narration::verdict_json);
     terminal_.line(tail.dump_tail());
     return result;
   }
 
-  check::RunResult as_json_lines() {
+  properties::RunResult as_json_lines() {
     print_ = [this](const trace::Entry& entry) { terminal_.line(trace::json_line(entry)); };
-    check::RunResult result = run().result;
+    properties::RunResult result = run().result;
     if (result.failure) {
       terminal_.line(
-          Json{{"event", "failure"}, {"failure", story::failure_json(result.failure)}}.dump());
+          Json{{"event", "failure"}, {"failure", narration::failure_json(result.failure)}}.dump());
     }
-    for (const check::Verdict& one : result.verdicts) {
-      terminal_.line(Json{{"event", "verdict"}, {"verdict", story::verdict_json(one)}}.dump());
+    for (const properties::Verdict& one : result.verdicts) {
+      terminal_.line(Json{{"event", "verdict"}, {"verdict", narration::verdict_json(one)}}.dump());
     }
     return result;
   }
 
-  check::RunResult as_text() {
-    const bool is_story = options_.form == story::TraceForm::story;
+  properties::RunResult as_text() {
+    const bool is_story = options_.form == narration::TraceForm::story;
     tells_story_ = is_story;
-    request_.options.on_outset = [this](const check::Outset& outset) { begin_text(outset); };
+    request_.options.on_outset = [this](const properties::Outset& outset) { begin_text(outset); };
     const problem::Recording recording = run();
     if (is_story) {
-      lanes_ = story::Lanes::begin(options_.lanes, options_.form,
-                                   story::Lanes::cast_of(nodes_, story_), terminal_);
-      story::print_story(story_, demo_story_lines_max, lanes_, terminal_);
+      lanes_ = narration::Lanes::begin(options_.lanes, options_.form,
+                                       narration::Lanes::cast_of(nodes_, story_), terminal_);
+      narration::print_story(story_, demo_story_lines_max, lanes_, terminal_);
     }
-    if (options_.form != story::TraceForm::none) terminal_.line();
-    story::tell_verdicts(problem_, recording.result, options_.verdicts, terminal_);
+    if (options_.form != narration::TraceForm::none) terminal_.line();
+    narration::tell_verdicts(problem_, recording.result, options_.verdicts, terminal_);
     print_remarks(problem_, *chosen_.scenario, options_.run, terminal_);
     if (is_story) print_setting(chosen_, options_, terminal_);
-    story::print_command(is_story ? "Every message: " : "The story: ",
-                         fmt::format("dsys {} {}", story::command_words(problem_, options_),
-                                     is_story ? "--trace messages" : "--trace story"),
-                         terminal_);
+    narration::print_command(is_story ? "Every message: " : "The story: ",
+                             fmt::format("dsys {} {}", narration::command_words(problem_, options_),
+                                         is_story ? "--trace messages" : "--trace story"),
+                             terminal_);
     if (is_story && !options_.on_engine) {
       terminal_.paragraph(
           problem_.explorations.empty()
@@ -175,7 +175,7 @@ class Showing final : public Observer {
     }
     if (const std::string answer = answer_of_run(); !answer.empty()) {
       terminal_.line();
-      terminal_.labelled(terminal_.styled(screen::Style::strong, "Answer: "), answer);
+      terminal_.labelled(terminal_.styled(terminal::Style::strong, "Answer: "), answer);
     }
     return recording.result;
   }
@@ -186,8 +186,8 @@ class Showing final : public Observer {
     if (tells_story_ || lanes_) arrows_.see(event);
     if (tells_story_) {
       if (told) story_.push_back({*told, arrows_.take(event)});
-      if (!story_.empty()) story::Arrows::add_later(event, story_.back());
-    } else if (trace::belongs_to(story::detail_of(options_.form), event.kind)) {
+      if (!story_.empty()) narration::Arrows::add_later(event, story_.back());
+    } else if (trace::belongs_to(narration::detail_of(options_.form), event.kind)) {
       if (lanes_) lanes_->print({trace::entry_of(event), arrows_.take(event)});
       if (print_) print_(trace::entry_of(event));
     }
@@ -211,36 +211,37 @@ class Showing final : public Observer {
   // An engine's run cannot be made again for a comparison.
   std::string answer_of_run() { return options_.on_engine ? "" : watch_.answer(request_); }
 
-  void begin_text(const check::Outset& outset) {
+  void begin_text(const properties::Outset& outset) {
     study::note_progress(problem_.name, [&](study::ProblemProgress& progress) {
       if (chosen_.scenario->file.empty()) progress.scenarios_seen.emplace(chosen_.scenario->name);
     });
     print_head(problem_, chosen_, options_, outset, terminal_);
     nodes_ = outset.nodes;
-    if (options_.form == story::TraceForm::none || options_.form == story::TraceForm::story) return;
-    lanes_ = story::Lanes::begin(options_.lanes, options_.form, nodes_, terminal_);
+    if (options_.form == narration::TraceForm::none || options_.form == narration::TraceForm::story)
+      return;
+    lanes_ = narration::Lanes::begin(options_.lanes, options_.form, nodes_, terminal_);
     if (lanes_) return;
     print_ = [this](const trace::Entry& entry) {
-      story::print_trace({&entry, 1}, trace::Detail::all, terminal_);
+      narration::print_trace({&entry, 1}, trace::Detail::all, terminal_);
     };
   }
 
   const problem::Problem& problem_;
   const Chosen& chosen_;
   const DemoOptions& options_;
-  screen::Terminal& terminal_;
+  terminal::Terminal& terminal_;
   problem::RunRequest request_{.scenario = options_.scenario,
                                .options = options_.run,
                                .measures = options_.metrics,
                                .observer = this};
   std::function<void(const trace::Entry&)> print_;  // none: nothing is printed while it runs
-  story::Watch watch_{problem_, *chosen_.scenario};
+  narration::Watch watch_{problem_, *chosen_.scenario};
   bool tells_story_ = false;
-  std::vector<story::Beat> story_;  // which is shortened as a whole
+  std::vector<narration::Beat> story_;  // which is shortened as a whole
   std::vector<NodeId> nodes_;
-  story::Arrows arrows_;
-  std::optional<story::Lanes> lanes_;
-  screen::ProgressBar bar_{options_.scenario};
+  narration::Arrows arrows_;
+  std::optional<narration::Lanes> lanes_;
+  terminal::ProgressBar bar_{options_.scenario};
 };
 
 // --- The command line ---
@@ -253,9 +254,9 @@ bool means_own_demo(const problem::Problem& problem, DemoVerb verb, const DemoOp
                     const problem::OwnValues& own) {
   const bool is_run =
       !options.scenario.empty() || !options.run.faults.empty() || options.run.script ||
-      !options.run.absent.empty() || options.lanes == story::LaneChoice::always ||
-      options.verdicts == story::VerdictForm::each || options.metrics ||
-      options.form != story::TraceForm::story || options.implementation != "reference";
+      !options.run.absent.empty() || options.lanes == narration::LaneChoice::always ||
+      options.verdicts == narration::VerdictForm::each || options.metrics ||
+      options.form != narration::TraceForm::story || options.implementation != "reference";
   for (const auto& [flag, values] : own) {
     if (values.empty()) continue;
     if (!is_run) return true;
@@ -273,7 +274,7 @@ struct DemoWords {
   RunWords run;
   PlayerWords player;
   EngineWords engine;
-  page::Pictures pictures;
+  visualizer::Pictures pictures;
   DemoOptions options;
   std::string trace = "story";
   std::string out;
@@ -311,16 +312,16 @@ struct DemoWords {
     parser.parse(fmt::format("dsys {} demo", problem.name), words);
     own = own_options.values();
     options.lanes = lanes.choice();
-    if (each_verdict) options.verdicts = story::VerdictForm::each;
+    if (each_verdict) options.verdicts = narration::VerdictForm::each;
     options.form = trace_form(trace);
     options.run = run.options();
     pictures.settle(options.json || options.metrics, options.form);
-    screen::check_files_differ(
+    terminal::check_files_differ(
         {{"--out", out}, {"--html", pictures.html}, {"--svg", pictures.svg}});
   }
 
   // False if a folder does not build, which the terminal is told.
-  bool name_players(const problem::Problem& problem, screen::Terminal& terminal) {
+  bool name_players(const problem::Problem& problem, terminal::Terminal& terminal) {
     const auto implementation = player.named(problem, parser, options.scenario, terminal);
     if (implementation) options.implementation = *implementation;
     return implementation.has_value();
@@ -328,7 +329,7 @@ struct DemoWords {
 };
 
 // In place of the text, but beside what programs read.
-int drawn_demo(const problem::Problem& problem, DemoWords& said, screen::Terminal& terminal) {
+int drawn_demo(const problem::Problem& problem, DemoWords& said, terminal::Terminal& terminal) {
   DemoOptions& options = said.options;
   for (const auto& [flag, values] : said.own) {
     if (values.empty()) continue;
@@ -339,19 +340,19 @@ int drawn_demo(const problem::Problem& problem, DemoWords& said, screen::Termina
   const problem::ImplementationChoice choice =
       problem::implementation_named(problem, options.implementation);
   const int status =
-      said.pictures.draw(problem, page::sight_of_run(problem, choice, options), terminal);
+      said.pictures.draw(problem, visualizer::sight_of_run(problem, choice, options), terminal);
   return said.pictures.is_beside_json ? demo(problem, options, terminal) : status;
 }
 
 int simulated_demo(const problem::Problem& problem, DemoVerb verb, DemoWords& said,
-                   screen::Terminal& terminal) {
+                   terminal::Terminal& terminal) {
   const DemoOptions& options = said.options;
   if (!said.list && !said.name_players(problem, terminal)) return exit_violation;
   // The messages of a program come slowly.
   const bool trickles =
-      problem::is_program(options.implementation) && options.form == story::TraceForm::messages;
-  const screen::Paging paging(terminal, is_for_pager(options.form, options.json) && !trickles &&
-                                            !said.pictures.are_wanted());
+      problem::is_program(options.implementation) && options.form == narration::TraceForm::messages;
+  const terminal::Paging paging(terminal, is_for_pager(options.form, options.json) && !trickles &&
+                                              !said.pictures.are_wanted());
   if (said.list) return list_problem(problem, options.json, terminal);
   if (!said.replayed.empty()) {
     const bool names_other =
@@ -372,7 +373,7 @@ int simulated_demo(const problem::Problem& problem, DemoVerb verb, DemoWords& sa
 }
 
 int live_demo(const problem::Problem& problem, const LiveVerbs& live, DemoWords& said,
-              screen::Terminal& terminal) {
+              terminal::Terminal& terminal) {
   if (said.list) return live.list(said.engine.options, said.options.json, terminal);
   if (!said.replayed.empty()) refuse_on_engine("replay");
   if (said.pictures.are_wanted()) refuse_on_engine(said.pictures.option());
@@ -404,8 +405,8 @@ int run_demo(const problem::Problem& problem, const LiveVerbs* live, DemoVerb ve
   DemoWords said(problem, words);
   said.player.yield_scenario_file(said.options.scenario);
   const std::string& scenario = said.options.scenario;
-  const auto terminal = said.out.empty() ? std::make_unique<screen::Terminal>()
-                                         : std::make_unique<screen::Terminal>("--out", said.out);
+  const auto terminal = said.out.empty() ? std::make_unique<terminal::Terminal>()
+                                         : std::make_unique<terminal::Terminal>("--out", said.out);
   if (said.engine.options.are_given()) {
     return finished(*terminal, live_demo(problem, EngineWords::built_in(live), said, *terminal));
   }
@@ -420,7 +421,7 @@ int run_demo(const problem::Problem& problem, const LiveVerbs* live, DemoVerb ve
 
 }  // namespace
 
-int demo(const problem::Problem& problem, DemoOptions options, screen::Terminal& terminal) {
+int demo(const problem::Problem& problem, DemoOptions options, terminal::Terminal& terminal) {
   if (options.scenario.empty()) options.scenario = problem.default_scenario;
   const Chosen chosen{
       .scenario = &scenario_named(problem, options.scenario),
@@ -428,10 +429,11 @@ int demo(const problem::Problem& problem, DemoOptions options, screen::Terminal&
   options.scenario = chosen.scenario->name;
   problem::check_nodes(*chosen.scenario, options.run.nodes);
   Showing showing(problem, chosen, options, terminal);
-  const check::RunResult result = options.metrics                          ? showing.as_metrics()
-                                  : options.json                           ? showing.as_document()
-                                  : options.form == story::TraceForm::json ? showing.as_json_lines()
-                                                                           : showing.as_text();
+  const properties::RunResult result = options.metrics ? showing.as_metrics()
+                                       : options.json  ? showing.as_document()
+                                       : options.form == narration::TraceForm::json
+                                           ? showing.as_json_lines()
+                                           : showing.as_text();
   return result.is_fine() ? exit_fine : exit_violation;
 }
 

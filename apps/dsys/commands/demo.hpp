@@ -13,15 +13,15 @@
 namespace dsys::cli {
 
 struct Chosen {
-  const sim::Scenario* scenario = nullptr;
+  const simulator::Scenario* scenario = nullptr;
   problem::ImplementationChoice implementation;
 };
 
 // An empty scenario means the problem's default.
-struct DemoOptions : story::RunSpec {
-  story::TraceForm form = story::TraceForm::story;
-  story::LaneChoice lanes = story::LaneChoice::by_screen;
-  story::VerdictForm verdicts = story::VerdictForm::brief;
+struct DemoOptions : narration::RunSpec {
+  narration::TraceForm form = narration::TraceForm::story;
+  narration::LaneChoice lanes = narration::LaneChoice::by_screen;
+  narration::VerdictForm verdicts = narration::VerdictForm::brief;
   bool metrics = false;  // nothing but these
   bool json = false;
   std::function<problem::Recording(const problem::RunRequest& request)>
@@ -29,6 +29,6 @@ struct DemoOptions : story::RunSpec {
   Json engine_json{};  // with `on_engine`: the "engine" member of the JSON output
 };
 
-int demo(const problem::Problem& problem, DemoOptions options, screen::Terminal& terminal);
+int demo(const problem::Problem& problem, DemoOptions options, terminal::Terminal& terminal);
 
 }  // namespace dsys::cli

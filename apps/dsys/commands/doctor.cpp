@@ -15,7 +15,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::live {
+namespace dsys::engines {
 namespace {
 
 struct Finding {
@@ -53,27 +53,27 @@ Json finding_json(const Finding& finding) {
           {"install", finding.system.install}};
 }
 
-void print_finding(const Finding& finding, screen::Terminal& terminal) {
-  const auto print = [&](screen::Style style, std::string_view state, std::string_view text) {
+void print_finding(const Finding& finding, terminal::Terminal& terminal) {
+  const auto print = [&](terminal::Style style, std::string_view state, std::string_view text) {
     terminal.labelled(fmt::format("{:<11}{} ", finding.system.title,
                                   terminal.styled(style, fmt::format("{:<7}", state))),
                       printable(text));
   };
   if (!finding.found) {
-    print(screen::Style::bad, "missing",
+    print(terminal::Style::bad, "missing",
           fmt::format("get it, in the sources of dsys: {}", finding.system.install));
   } else if (!finding.trouble.empty()) {
-    print(screen::Style::bad, "broken",
+    print(terminal::Style::bad, "broken",
           fmt::format("{}: {}", finding.found->place, finding.trouble));
   } else {
-    print(screen::Style::good, finding.found->version, finding.found->place);
+    print(terminal::Style::good, finding.found->version, finding.found->place);
   }
   for (const std::string_view use : finding.system.uses) {
-    terminal.line(terminal.styled(screen::Style::faint, fmt::format("{:19}dsys {}", "", use)));
+    terminal.line(terminal.styled(terminal::Style::faint, fmt::format("{:19}dsys {}", "", use)));
   }
 }
 
-int doctor(bool json, screen::Terminal& terminal) {
+int doctor(bool json, terminal::Terminal& terminal) {
   return status_of([&] {
     Json rows = Json::array();
     for (const System& system : systems()) {
@@ -87,7 +87,7 @@ int doctor(bool json, screen::Terminal& terminal) {
 }
 
 }  // namespace
-}  // namespace dsys::live
+}  // namespace dsys::engines
 
 int dsys::cli::doctor_command(const Words& words) {
   OptionParser parser(
@@ -96,6 +96,6 @@ int dsys::cli::doctor_command(const Words& words) {
   bool json = false;
   parser.add_flag("--json", json, "one JSON document");
   parser.parse("dsys doctor", words);
-  screen::Terminal terminal;
-  return finished(terminal, live::doctor(json, terminal));
+  terminal::Terminal terminal;
+  return finished(terminal, engines::doctor(json, terminal));
 }

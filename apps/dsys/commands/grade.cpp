@@ -170,13 +170,13 @@ void note_grade(const grading::Graded& all) {
 
 int grade_once(const problem::Problem& problem, const grading::GradeOptions& options,
                const starter_kits::BuiltProgram& program, const grading::ReportOptions& reports,
-               const page::Pictures& pictures, screen::Terminal& terminal) {
+               const visualizer::Pictures& pictures, terminal::Terminal& terminal) {
   const bool is_built = !program.complaint;
   grading::Graded all = grading::graded_program(problem, options, program);
   if (is_built && grading::counts_as_progress(all, options)) note_grade(all);
   if (reports.json) terminal.line(grading::grade_json(all).dump());
   if (!reports.json)
-    grading::print_graded(all, options, program, page::Report(pictures, terminal).terminal());
+    grading::print_graded(all, options, program, visualizer::Report(pictures, terminal).terminal());
   terminal.finish();  // whatever becomes of the files
   if (pictures.are_wanted()) pictures.draw(grading::album_of_losses(all), terminal);
   terminal.finish();
@@ -185,18 +185,19 @@ int grade_once(const problem::Problem& problem, const grading::GradeOptions& opt
   if (options.exec.empty()) all.students_kit = ".";
   const std::vector<std::string> stories = grading::group_stories(all);
   if (!reports.junit.empty()) {
-    screen::write_report("--junit", reports.junit,
-                         std::string(grading::xml_head) + grading::junit_suite(all, stories, {}));
+    terminal::write_report("--junit", reports.junit,
+                           std::string(grading::xml_head) + grading::junit_suite(all, stories, {}));
   }
   if (!reports.gradescope.empty()) {
-    screen::write_report("--gradescope", reports.gradescope,
-                         grading::gradescope_json(all, stories).dump());
+    terminal::write_report("--gradescope", reports.gradescope,
+                           grading::gradescope_json(all, stories).dump());
   }
   return status;
 }
 
 [[noreturn]] void watch(const problem::Problem& problem, const grading::GradeOptions& options,
-                        const grading::ReportOptions& reports, const page::Pictures& pictures) {
+                        const grading::ReportOptions& reports,
+                        const visualizer::Pictures& pictures) {
   if (options.exec.empty() && !std::filesystem::is_directory(options.directory)) {
     (void)starter_kits::read_kit(options.directory);  // says what is wrong
   }
@@ -204,18 +205,18 @@ int grade_once(const problem::Problem& problem, const grading::GradeOptions& opt
     // A file may be half saved: the child says what is thrown, and the watch goes on.
     const starter_kits::BuiltProgram program = grading::program_to_grade(problem, options);
     has_built();
-    screen::Terminal terminal;
+    terminal::Terminal terminal;
     (void)grade_once(problem, options, program, reports, pictures, terminal);
   });
 }
 
 int grade_program(const problem::Problem& problem, const grading::GradeOptions& options,
-                  const grading::ReportOptions& reports, const page::Pictures& pictures,
-                  bool is_watching, screen::Terminal& terminal) {
+                  const grading::ReportOptions& reports, const visualizer::Pictures& pictures,
+                  bool is_watching, terminal::Terminal& terminal) {
   grading::check_what_is_graded(problem, options);
   // Before the work, not after it.
-  if (!reports.junit.empty()) (void)screen::Terminal("--junit", reports.junit);
-  if (!reports.gradescope.empty()) (void)screen::Terminal("--gradescope", reports.gradescope);
+  if (!reports.junit.empty()) (void)terminal::Terminal("--junit", reports.junit);
+  if (!reports.gradescope.empty()) (void)terminal::Terminal("--gradescope", reports.gradescope);
   if (is_watching) watch(problem, options, reports, pictures);
   return grade_once(problem, options, grading::program_to_grade(problem, options), reports,
                     pictures, terminal);
@@ -237,7 +238,7 @@ int grade_command(const problem::Problem& problem, const Words& words) {
   grade.add_to(parser, options);
   add_grade_forms(parser, grade, options, reports);
   of_class.add_to(parser);
-  page::Pictures pictures;
+  visualizer::Pictures pictures;
   add_diagram_options(parser, pictures);
   parser.parse(fmt::format("dsys {} grade", problem.name), words);
   pictures.settle(reports.json);
@@ -251,7 +252,7 @@ int grade_command(const problem::Problem& problem, const Words& words) {
   grade.read(graded, options);
   if (grade.hint) options.hints = grading::Hints::both;
   if (parser.count("--no-hints") > 0) options.hints = grading::Hints::none;
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   if (of_class.read(parser)) {
     return finished(terminal,
                     grading::grade_class(graded, options, reports, of_class.options, terminal));

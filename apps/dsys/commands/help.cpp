@@ -44,7 +44,7 @@ constexpr std::array<Row, 5> moments{
      {"event 120 FAULT", "at the event of this number; --trace json shows the numbers"},
      {"FAULT", "at once, after the step before it"}}};
 
-void print_rows(std::span<const Row> rows, screen::Terminal& terminal) {
+void print_rows(std::span<const Row> rows, terminal::Terminal& terminal) {
   constexpr std::size_t form_width = 28;
   for (const auto& [form, what] : rows) {
     const bool is_long = form.size() > form_width;
@@ -54,24 +54,24 @@ void print_rows(std::span<const Row> rows, screen::Terminal& terminal) {
 }
 
 // "term", "voted_for"; also those of a list of values are named by the list.
-std::string fields_of(const bridge::NamedType& type) {
+std::string fields_of(const node_protocol::NamedType& type) {
   std::vector<std::string_view> names;
-  for (const bridge::FieldType& field : type.fields) names.push_back(field.name);
+  for (const node_protocol::FieldType& field : type.fields) names.push_back(field.name);
   return names.empty() ? type.name : fmt::format("{} ({})", type.name, fmt::join(names, ", "));
 }
 
-void print_events(const problem::Problem& problem, screen::Terminal& terminal) {
+void print_events(const problem::Problem& problem, terminal::Terminal& terminal) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 4> verbs{
       {{"emits", "outputs"},
        {"sends, receives, loses", "messages"},
        {"fires", "timers"},
        {"writes", "records"}}};
-  const auto groups = bridge::groups_of(*problem.all_types, {});
+  const auto groups = node_protocol::groups_of(*problem.all_types, {});
   for (const auto& [verb, group_name] : verbs) {
-    for (const bridge::TypeGroup& group : groups) {
+    for (const node_protocol::TypeGroup& group : groups) {
       if (group.name != group_name) continue;
       std::vector<std::string> types;
-      for (const bridge::NamedType& type : group.types) types.push_back(fields_of(type));
+      for (const node_protocol::NamedType& type : group.types) types.push_back(fields_of(type));
       terminal.labelled(fmt::format("  {:<23} ", verb), fmt::format("{}", fmt::join(types, ", ")));
     }
   }
@@ -80,18 +80,18 @@ void print_events(const problem::Problem& problem, screen::Terminal& terminal) {
 
 std::string roles_of(const problem::Problem& problem) {
   std::set<std::string_view> roles;
-  for (const sim::Scenario& one : problem.scenarios)
+  for (const simulator::Scenario& one : problem.scenarios)
     roles.insert(one.roles.begin(), one.roles.end());
   return roles.empty() ? "" : fmt::format("; here also {}", fmt::join(roles, ", "));
 }
 
-int print_faults_help(const problem::Problem& problem, screen::Terminal& terminal) {
+int print_faults_help(const problem::Problem& problem, terminal::Terminal& terminal) {
   const auto head = [&](std::string_view text) {
     terminal.line();
-    terminal.line(terminal.styled(screen::Style::strong, text));
+    terminal.line(terminal.styled(terminal::Style::strong, text));
   };
-  terminal.line(
-      terminal.styled(screen::Style::strong, fmt::format("Faults and scripts: {}", problem.name)));
+  terminal.line(terminal.styled(terminal::Style::strong,
+                                fmt::format("Faults and scripts: {}", problem.name)));
   terminal.paragraph(
       "A step is a fault with the moment at which it strikes. A scenario has a script of such "
       "steps, taken one after the other. --fault adds one of your own beside it; --script, once "
@@ -100,13 +100,14 @@ int print_faults_help(const problem::Problem& problem, screen::Terminal& termina
   const std::string example =
       fmt::format("dsys {} demo --scenario {} ", problem.name, problem.default_scenario);
   terminal.line("  " + example + R"(--fault "300ms crash n1")");
-  story::print_command(
+  narration::print_command(
       "  ", example + R"(--script "300ms crash n1" --script "after 1s restart n1")", terminal);
   head("When");
   print_rows(moments, terminal);
   head("Faults");
   std::vector<Row> rows;
-  for (const sim::FaultText& one : sim::fault_texts()) rows.emplace_back(one.form, one.what);
+  for (const simulator::FaultText& one : simulator::fault_texts())
+    rows.emplace_back(one.form, one.what);
   print_rows(rows, terminal);
   terminal.line();
   terminal.paragraph(
@@ -217,7 +218,7 @@ class ShapeTeller {
 };
 
 void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes,
-                     screen::Terminal& terminal) {
+                     terminal::Terminal& terminal) {
   std::string_view usage = word.usage;
   const std::string_view name = take_until(usage, ' ');
   std::string rest(usage);
@@ -228,7 +229,7 @@ void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes,
                : shapes.of_value(type, nullptr);
   }
   terminal.line();
-  terminal.labelled(terminal.styled(screen::Style::strong, name) + " ", rest);
+  terminal.labelled(terminal.styled(terminal::Style::strong, name) + " ", rest);
   terminal.paragraph(word.what, 4);
   while (const Type* const type = shapes.next_struct()) {
     terminal.labelled(fmt::format("    {}: ", type->name),
@@ -236,18 +237,18 @@ void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes,
   }
 }
 
-int print_scenarios_help(const problem::Problem& /*problem*/, screen::Terminal& terminal) {
+int print_scenarios_help(const problem::Problem& /*problem*/, terminal::Terminal& terminal) {
   terminal.line(scenarios_help);
   return exit_fine;
 }
 
-int print_talks_help(const problem::Problem& /*problem*/, screen::Terminal& terminal) {
+int print_talks_help(const problem::Problem& /*problem*/, terminal::Terminal& terminal) {
   terminal.line(talks_help);
   return exit_fine;
 }
 
-int print_cast_help(const problem::Problem& problem, screen::Terminal& terminal) {
-  terminal.line(terminal.styled(screen::Style::strong,
+int print_cast_help(const problem::Problem& problem, terminal::Terminal& terminal) {
+  terminal.line(terminal.styled(terminal::Style::strong,
                                 fmt::format("Who takes part in a scenario: {}", problem.name)));
   terminal.paragraph(
       "Each word begins a line of a scenario's file. Fields are shown with the value that they "
@@ -266,7 +267,7 @@ int print_cast_help(const problem::Problem& problem, screen::Terminal& terminal)
 // --- Choosing a topic ---
 
 constexpr std::array<
-    std::pair<std::string_view, int (*)(const problem::Problem&, screen::Terminal&)>, 6>
+    std::pair<std::string_view, int (*)(const problem::Problem&, terminal::Terminal&)>, 6>
     help_topics{{{"faults", print_faults_help},
                  {"scripts", print_faults_help},
                  {"scenarios", print_scenarios_help},
@@ -312,8 +313,8 @@ int help_command(const problem::Problem& problem, const Words& topic) {
   if (topic.empty()) throw Answered{problem_help(problem)};
   for (const auto& [name, print] : help_topics) {
     if (name != topic[0]) continue;
-    screen::Terminal terminal;
-    const screen::Paging paging(terminal);
+    terminal::Terminal terminal;
+    const terminal::Paging paging(terminal);
     return finished(terminal, print(problem, terminal));
   }
   return call_verb(problem, nullptr, topic[0], {"--help"});

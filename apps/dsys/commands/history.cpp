@@ -74,7 +74,7 @@ level; 1 not; 2 not a history, or too much to decide.
 
 std::string check_footer() {
   std::string text = "\nModels:\n";
-  for (const verdict::HistoryModel& one : verdict::history_models()) {
+  for (const history::HistoryModel& one : history::history_models()) {
     text += fmt::format("  {:<15} {}\n", one.name, one.summary);
   }
   return text + record_help;
@@ -82,7 +82,7 @@ std::string check_footer() {
 
 // With the options that both verbs have.
 void parse_with_file(OptionParser& parser, const std::string& command, const Words& words,
-                     verdict::HistoryOptions& options) {
+                     history::HistoryOptions& options) {
   std::string memory = std::to_string(default_memory_limit());
   parser.add_option("file", "FILE", options.file, "the history; none, or -: standard input");
   parser.add_option("--format", "NAME", options.format,
@@ -102,7 +102,7 @@ int history_check_command(const Words& words) {
   OptionParser parser(
       "Judges whether a history could be that of a correct object (whether it is\n"
       "linearizable), or of transactions with the isolation that was promised.");
-  verdict::HistoryOptions options;
+  history::HistoryOptions options;
   parser.add_option("--model", "NAME", options.model, "what the object is (see below)").required();
   parser.add_option("--initial", "VALUE", options.initial,
                     "what a register holds at first, as JSON; the total\n"
@@ -119,8 +119,8 @@ int history_check_command(const Words& words) {
   parser.add_flag("--json", options.json, "one JSON document");
   parser.footer(check_footer());
   parse_with_file(parser, "dsys history check", words, options);
-  screen::Terminal terminal;
-  return finished(terminal, verdict::check_history(options, terminal));
+  terminal::Terminal terminal;
+  return finished(terminal, history::check_history(options, terminal));
 }
 
 int history_sort_command(const Words& words) {
@@ -128,10 +128,10 @@ int history_sort_command(const Words& words) {
       "Prints the records of a history in the order of their \"time\", which must be that\n"
       "of one clock. Records of one time keep their order.");
   parser.footer("  cat client*.log | dsys history sort | dsys history check --model register");
-  verdict::HistoryOptions options;
+  history::HistoryOptions options;
   parse_with_file(parser, "dsys history sort", words, options);
-  screen::Terminal terminal;
-  return finished(terminal, verdict::sort_history(options, terminal));
+  terminal::Terminal terminal;
+  return finished(terminal, history::sort_history(options, terminal));
 }
 
 }  // namespace

@@ -153,7 +153,7 @@ class NotesFile {
  public:
   explicit NotesFile(std::string path) : path_(std::move(path)) {
     if (path_.empty()) return;
-    (void)screen::Terminal("--save", path_);
+    (void)terminal::Terminal("--save", path_);
     (void)earlier_notes(path_);
   }
 
@@ -169,8 +169,8 @@ class NotesFile {
     std::string all = earlier_notes(path_);
     const std::size_t begin = own_.empty() ? std::string::npos : all.rfind(own_ + '\n');
     if (begin != std::string::npos) all.erase(begin, own_.size() + 1);
-    own_ = screen::printed([&](screen::Terminal& into) { tell(interview::Voice(into)); });
-    screen::Terminal file("--save", path_);
+    own_ = terminal::printed([&](terminal::Terminal& into) { tell(interview::Voice(into)); });
+    terminal::Terminal file("--save", path_);
     file.part(all + own_);
     file.finish();
   }
@@ -193,14 +193,14 @@ void note_part(const problem::Problem& problem, const interview::Record& so_far)
 
 // Without a script, prints the question sheet if either input or output is not a terminal.
 int interview_about(const problem::Problem& problem, const InterviewOptions& options,
-                    screen::Terminal& terminal) {
+                    terminal::Terminal& terminal) {
   const interview::Guide guide = interview::guide_of(problem);
   const bool has_person = isatty(STDIN_FILENO) != 0 && terminal.height();
   if (options.sheet || (options.answers.empty() && !has_person)) {
     if (!options.save.empty()) {
       throw UsageError("--save: needs a terminal or --answers, since nobody can be asked");
     }
-    const screen::Paging paging(terminal);
+    const terminal::Paging paging(terminal);
     print_sheet(problem, guide, options.step, options.level.value_or(interview::Level::staff),
                 interview::Voice(terminal));
     return exit_fine;
@@ -276,7 +276,7 @@ InterviewOptions interview_options(std::string_view about, const std::string& na
 int interview_command(const problem::Problem& problem, const Words& words) {
   const InterviewOptions options =
       interview_options(problem.title, fmt::format("dsys {} interview", problem.name), words);
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   return finished(terminal, interview_about(problem, options, terminal));
 }
 
@@ -291,7 +291,7 @@ int drawn_interview_command(std::span<const PlannedProblem> problems, const Word
   for (const problem::Problem* const one : course) names.push_back(one->name);
   const problem::Problem& drawn =
       *course.at(interview::next_to_ask(names, study::known_progress()));
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   return finished(terminal, interview_about(drawn, options, terminal));
 }
 

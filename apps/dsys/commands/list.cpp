@@ -28,7 +28,7 @@ namespace dsys::cli {
 namespace {
 
 // Each with what has been done of it, where the screen has room for that.
-void print_problems(std::span<const PlannedProblem> problems, screen::Terminal& terminal) {
+void print_problems(std::span<const PlannedProblem> problems, terminal::Terminal& terminal) {
   constexpr std::size_t bare_lines = 24;
   const study::Progress progress = study::known_progress();
   const bool has_room =
@@ -39,17 +39,19 @@ void print_problems(std::span<const PlannedProblem> problems, screen::Terminal& 
     const auto known = progress.find(one.name);
     const bool is_begun = one.problem != nullptr && known != progress.end();
     terminal.line(fmt::format(
-        "  {} {:<{}} {} h{}", terminal.styled(screen::Style::strong, fmt::format("{:<17}", names)),
-        one.title, terminal.width() < 80 ? 0 : 42, interview::hours_to_build(one.name),
-        is_begun && !has_room ? terminal.styled(screen::Style::good, " (begun)") : ""));
+        "  {} {:<{}} {} h{}",
+        terminal.styled(terminal::Style::strong, fmt::format("{:<17}", names)), one.title,
+        terminal.width() < 80 ? 0 : 42, interview::hours_to_build(one.name),
+        is_begun && !has_room ? terminal.styled(terminal::Style::good, " (begun)") : ""));
     if (!is_begun || !has_room) continue;
     terminal.labelled(
         std::string(20, ' '),
-        terminal.styled(screen::Style::good, study::progress_text(one.problem(), known->second)));
+        terminal.styled(terminal::Style::good, study::progress_text(one.problem(), known->second)));
   }
 }
 
-int list_problems(std::span<const PlannedProblem> problems, bool json, screen::Terminal& terminal) {
+int list_problems(std::span<const PlannedProblem> problems, bool json,
+                  terminal::Terminal& terminal) {
   if (json) {
     Json rows = Json::array();
     for (const PlannedProblem& one : problems) {
@@ -59,7 +61,7 @@ int list_problems(std::span<const PlannedProblem> problems, bool json, screen::T
     return exit_fine;
   }
   terminal.line(
-      terminal.styled(screen::Style::strong,
+      terminal.styled(terminal::Style::strong,
                       "dsys: ten distributed-systems interview problems that run and break"));
   terminal.line();
   print_problems(problems, terminal);
@@ -97,8 +99,8 @@ int list_command(const problem::Problem& problem, const LiveVerbs* live, const W
   EngineWords engine;
   engine.add_to(parser, problem, words);
   parser.parse(fmt::format("dsys {} list", problem.name), words);
-  screen::Terminal terminal;
-  const screen::Paging paging(terminal, !json);
+  terminal::Terminal terminal;
+  const terminal::Paging paging(terminal, !json);
   if (text || parser.count("--scenario") > 0) {
     terminal.part(problem::scenario_text(
         one_scenario_named(with_scenario_file(problem, scenario), scenario)));
@@ -114,8 +116,8 @@ int list_problems_command(std::span<const PlannedProblem> problems, const Words&
   bool json = false;
   parser.add_flag("--json", json, "one JSON document");
   parser.parse("dsys list", words);
-  screen::Terminal terminal;
-  const screen::Paging paging(terminal, !json);
+  terminal::Terminal terminal;
+  const terminal::Paging paging(terminal, !json);
   return finished(terminal, list_problems(problems, json, terminal));
 }
 

@@ -162,10 +162,11 @@ ManPage man_page_of(const Commands& commands, const problem::Problem& problem) {
   page.head("VERBS");
   add_commands(commands, {std::string(problem.name)}, page);
   page.head("SCENARIOS");
-  for (const sim::Scenario& one : problem.scenarios)
+  for (const simulator::Scenario& one : problem.scenarios)
     page.entry(fmt::format("`{}`", one.name), one.title);
   page.head("FLAWS");
-  for (const check::Flaw& one : problem.flaws) page.entry(fmt::format("`{}`", one.id), one.story);
+  for (const properties::Flaw& one : problem.flaws)
+    page.entry(fmt::format("`{}`", one.id), one.story);
   page.head("SEE ALSO");
   page.paragraph("`dsys`(1)");
   return page;
@@ -224,7 +225,8 @@ ManPage first_man_page(const Commands& commands,
   return page;
 }
 
-int write_manual(const Commands& commands, const std::string& folder, screen::Terminal& terminal) {
+int write_manual(const Commands& commands, const std::string& folder,
+                 terminal::Terminal& terminal) {
   std::vector<const problem::Problem*> problems;
   for (const PlannedProblem& one : commands.problems) {
     if (one.problem != nullptr) problems.push_back(&one.problem());
@@ -245,7 +247,7 @@ int manual_command(const Commands& commands, const Words& words) {
   std::string folder;
   parser.add_option("dir", "DIR", folder, "where to, such as ~/.local/share/man/man1").required();
   parser.parse("dsys manual", words);
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   return finished(terminal, write_manual(commands, folder, terminal));
 }
 

@@ -21,7 +21,7 @@ namespace dsys::cli {
 namespace {
 
 // Throws UsageError for a flaw of what stands beside the nodes under test.
-void check_runs_as_program(const problem::Problem& problem, const check::Flaw* flaw) {
+void check_runs_as_program(const problem::Problem& problem, const properties::Flaw* flaw) {
   if (flaw == nullptr || flaw->part.empty()) return;
   throw UsageError(
       fmt::format("flaw '{}' is one of {}, and a program plays a {}; see it with: dsys {} break {}",
@@ -29,7 +29,8 @@ void check_runs_as_program(const problem::Problem& problem, const check::Flaw* f
 }
 
 int serve_node(const problem::Problem& problem, const std::string& flaw) {
-  const check::Flaw* const chosen = flaw.empty() ? nullptr : &problem::flaw_named(problem, flaw);
+  const properties::Flaw* const chosen =
+      flaw.empty() ? nullptr : &problem::flaw_named(problem, flaw);
   check_runs_as_program(problem, chosen);
   if (isatty(STDIN_FILENO) != 0) {
     std::cerr << fmt::format(
@@ -45,7 +46,7 @@ int serve_node(const problem::Problem& problem, const std::string& flaw) {
 
 }  // namespace
 
-std::string own_node_command(const problem::Problem& problem, const check::Flaw* flaw) {
+std::string own_node_command(const problem::Problem& problem, const properties::Flaw* flaw) {
   const std::string program = os::own_program();
   check_runs_as_program(problem, flaw);
   return fmt::format("{} {} node{}", program.empty() ? "dsys" : shell_quote(program), problem.name,

@@ -8,6 +8,6 @@
 namespace dsys::cli {
 
 // The shell command that runs the flaw, or the reference if `flaw` is null, as an external program.
-std::string own_node_command(const problem::Problem& problem, const check::Flaw* flaw);
+std::string own_node_command(const problem::Problem& problem, const properties::Flaw* flaw);
 
 }  // namespace dsys::cli

@@ -34,7 +34,7 @@ problem::OwnValues OwnOptions::values() const {
 }
 
 void show_own(const problem::Problem& problem, const problem::OwnVerb& verb,
-              const problem::OwnValues& values, bool json, screen::Terminal& terminal) {
+              const problem::OwnValues& values, bool json, terminal::Terminal& terminal) {
   verb.show(values, json, terminal);
   if (json) return;
   study::note_progress(problem.name, [&](study::ProblemProgress& progress) {
@@ -50,8 +50,8 @@ int own_verb_command(const problem::Problem& problem, const problem::OwnVerb& ve
   options.add_to(parser, verb);
   parser.add_flag("--json", json, "one JSON document");
   parser.parse(fmt::format("dsys {} {}", problem.name, verb.name), words);
-  screen::Terminal terminal;
-  const screen::Paging paging(terminal, !json);
+  terminal::Terminal terminal;
+  const terminal::Paging paging(terminal, !json);
   show_own(problem, verb, options.values(), json, terminal);
   return finished(terminal, exit_fine);
 }

@@ -26,6 +26,6 @@ class OwnOptions {
 
 // Runs it and, unless the output is JSON, records it in the learner's progress as a demo.
 void show_own(const problem::Problem& problem, const problem::OwnVerb& verb,
-              const problem::OwnValues& values, bool json, screen::Terminal& terminal);
+              const problem::OwnValues& values, bool json, terminal::Terminal& terminal);
 
 }  // namespace dsys::cli

@@ -44,7 +44,7 @@ Json plan_json(const interview::Plan& plan) {
   return {{"evenings", evenings}, {"left_out", plan.left_out}};
 }
 
-void print_evenings(const interview::Plan& plan, screen::Terminal& terminal) {
+void print_evenings(const interview::Plan& plan, terminal::Terminal& terminal) {
   const interview::Voice voice(terminal);
   for (std::size_t i = 0; i < plan.evenings.size(); ++i) {
     const interview::Evening& evening = plan.evenings[i];
@@ -59,14 +59,14 @@ void print_evenings(const interview::Plan& plan, screen::Terminal& terminal) {
 }
 
 int show_plan(const std::vector<const problem::Problem*>& problems, interview::TimeLeft time,
-              bool json, screen::Terminal& terminal) {
+              bool json, terminal::Terminal& terminal) {
   const interview::Plan plan = plan_for(problems, study::known_progress(), time);
   if (json) {
     terminal.line(plan_json(plan).dump());
     return exit_fine;
   }
   terminal.line(terminal.styled(
-      screen::Style::strong,
+      terminal::Style::strong,
       fmt::format("A plan for {} of {} minutes", counted(time.evenings, "evening"), time.minutes)));
   const interview::Voice voice(terminal);
   voice.item("", "What you have done is left out, so ask again each evening.");
@@ -114,8 +114,8 @@ int plan_command(std::span<const PlannedProblem> problems, const Words& words) {
   }
   if (wanted.empty()) course = course_of(problems);
   if (course.empty()) throw UsageError("plan: no problem is in this program yet");
-  screen::Terminal terminal;
-  const screen::Paging paging(terminal, !json);
+  terminal::Terminal terminal;
+  const terminal::Paging paging(terminal, !json);
   return finished(terminal, show_plan(course, time, json, terminal));
 }
 

@@ -38,16 +38,16 @@
 namespace dsys::cli {
 namespace {
 
-int list_games(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
+int list_games(const problem::Problem& problem, bool json, terminal::Terminal& terminal) {
   Json rows = Json::array();
-  for (const search::Exploration& search : problem.explorations) {
+  for (const model_checker::Exploration& search : problem.explorations) {
     std::vector<std::string> flaws;
-    for (const check::Flaw& flaw : problem.flaws) {
+    for (const properties::Flaw& flaw : problem.flaws) {
       if (flaw.exploration == search.name) flaws.emplace_back(flaw.name());
     }
     rows.push_back({{"name", search.name}, {"title", search.title}, {"flaws", flaws}});
     if (json) continue;
-    terminal.line(terminal.styled(screen::Style::strong, search.name));
+    terminal.line(terminal.styled(terminal::Style::strong, search.name));
     terminal.paragraph(search.title, 4);
     if (!flaws.empty())
       terminal.labelled("    --break ", fmt::format("{}", fmt::join(flaws, ", ")));
@@ -62,47 +62,47 @@ int list_games(const problem::Problem& problem, bool json, screen::Terminal& ter
 // --- In a terminal ---
 
 // What the story has of one move; 0 is the opening, of which only the end is told.
-void print_happened(const page::Film& film, std::size_t move, screen::Terminal& terminal) {
+void print_happened(const visualizer::Film& film, std::size_t move, terminal::Terminal& terminal) {
   constexpr std::size_t opening_lines_max = 8;
   const Time time = 1ms * static_cast<long>(move);
-  std::vector<const page::Frame*> told;
-  for (const page::Frame& one : film.frames) {
+  std::vector<const visualizer::Frame*> told;
+  for (const visualizer::Frame& one : film.frames) {
     if (one.is_told && one.entry.time == time) told.push_back(&one);
   }
   if (move == 0 && told.size() > opening_lines_max) {
     terminal.line(terminal.styled(
-        screen::Style::faint, fmt::format("      ... {} lines before these; --web shows all ...",
-                                          told.size() - opening_lines_max)));
+        terminal::Style::faint, fmt::format("      ... {} lines before these; --web shows all ...",
+                                            told.size() - opening_lines_max)));
     told.erase(told.begin(), told.end() - opening_lines_max);
   }
-  for (const page::Frame* one : told) {
+  for (const visualizer::Frame* one : told) {
     const NodeId node = one->entry.node;
     const bool is_fault = one->entry.kind == EventKind::fault;
     const std::string who =
-        is_fault ? terminal.styled(screen::Style::fault, "-- ")
-                 : screen::in_own_colour(terminal, node, fmt::format("{:<3}", to_string(node)));
+        is_fault ? terminal.styled(terminal::Style::fault, "-- ")
+                 : terminal::in_own_colour(terminal, node, fmt::format("{:<3}", to_string(node)));
     terminal.labelled(fmt::format("  {} ", who), printable(one->sentence));
   }
   if (film.failure && film.frames.back().entry.time == time) {
-    check::RunFailure failure = *film.failure;
+    properties::RunFailure failure = *film.failure;
     failure.event = 0;  // a game has no clock
     terminal.line();
-    return story::print_failure(failure, terminal);
+    return narration::print_failure(failure, terminal);
   }
-  for (const page::Remark& one : film.remarks) {
+  for (const visualizer::Remark& one : film.remarks) {
     if (film.frames[one.frame].entry.time != time) continue;
     terminal.line();
-    terminal.paragraph(terminal.styled(screen::Style::bad, printable(one.text)));
+    terminal.paragraph(terminal.styled(terminal::Style::bad, printable(one.text)));
   }
 }
 
-void print_beginning(const PlayTable& table, screen::Terminal& terminal) {
-  search::Exploration search = table.search();
+void print_beginning(const PlayTable& table, terminal::Terminal& terminal) {
+  model_checker::Exploration search = table.search();
   search.depth = UINT32_MAX;  // a game may be longer
-  terminal.paragraph(terminal.styled(screen::Style::strong, table.task()));
+  terminal.paragraph(terminal.styled(terminal::Style::strong, table.task()));
   terminal.paragraph(fmt::format("Search {}: {}.", search.name, search.title));
   terminal.paragraph(terminal.styled(
-      screen::Style::faint,
+      terminal::Style::faint,
       fmt::format("Besides deliveries: {}. {} Other games: --list; more faults: --any-fault.",
                   search.bounds_text(), how_it_is_judged)));
   std::error_code ignored;
@@ -119,9 +119,9 @@ void print_beginning(const PlayTable& table, screen::Terminal& terminal) {
   }
 }
 
-void print_choices(const page::Play& game, screen::Terminal& terminal) {
+void print_choices(const visualizer::Play& game, terminal::Terminal& terminal) {
   terminal.line();
-  terminal.line(terminal.styled(screen::Style::strong,
+  terminal.line(terminal.styled(terminal::Style::strong,
                                 game.choices().empty() ? "Nothing more can happen."
                                                        : fmt::format("Move {}: what happens next?",
                                                                      game.chosen().size() + 1)));
@@ -131,8 +131,8 @@ void print_choices(const page::Play& game, screen::Terminal& terminal) {
 }
 
 // The words of a line, parted by blanks or commas. None at the end of the input, and at Ctrl-C.
-std::optional<std::vector<std::string>> typed_words(const page::Play& game,
-                                                    screen::Terminal& terminal) {
+std::optional<std::vector<std::string>> typed_words(const visualizer::Play& game,
+                                                    terminal::Terminal& terminal) {
   constexpr std::size_t length_max = 1000;
   terminal.prompt(fmt::format("{}u (back), s (state), ? (what to fear), {}q (end): ",
                               game.choices().empty() ? "" : "A number, ",
@@ -150,8 +150,8 @@ std::optional<std::vector<std::string>> typed_words(const page::Play& game,
 }
 
 // False if the word was answered, and nothing has happened.
-bool take_word(PlayTable& table, const std::string& word, screen::Terminal& terminal) {
-  const page::Play& game = table.game();
+bool take_word(PlayTable& table, const std::string& word, terminal::Terminal& terminal) {
+  const visualizer::Play& game = table.game();
   const std::size_t before = game.chosen().size();
   const std::vector<std::string> answer = table.hear(word);
   for (const std::string& one : answer) {
@@ -164,9 +164,9 @@ bool take_word(PlayTable& table, const std::string& word, screen::Terminal& term
   return now != before;
 }
 
-void play_in_terminal(PlayTable& table, screen::Terminal& terminal) {
+void play_in_terminal(PlayTable& table, terminal::Terminal& terminal) {
   constexpr unsigned idle_lines_max = 100;  // of an input that no person types
-  const page::Play& game = table.game();
+  const visualizer::Play& game = table.game();
   const auto is_over = [&] { return table.has_ended() || game.film().is_broken; };
   print_beginning(table, terminal);
   for (unsigned idle = 0; !is_over() && (idle < idle_lines_max || isatty(STDIN_FILENO) != 0);) {
@@ -182,14 +182,14 @@ void play_in_terminal(PlayTable& table, screen::Terminal& terminal) {
 
 // --- For a page, and for programs ---
 
-std::vector<std::string> sentences_of(const page::Play& game) {
+std::vector<std::string> sentences_of(const visualizer::Play& game) {
   std::vector<std::string> sentences;
   sentences.reserve(game.choices().size());
-  for (const page::Choice& one : game.choices()) sentences.push_back(one.sentence);
+  for (const visualizer::Choice& one : game.choices()) sentences.push_back(one.sentence);
   return sentences;
 }
 
-void play_in_browser(PlayTable& table, screen::Terminal& terminal) {
+void play_in_browser(PlayTable& table, terminal::Terminal& terminal) {
   const auto game_json = [&](std::vector<std::string> said) {
     const auto& mistake = table.game().mistake();
     if (said.empty() && mistake) said.push_back(mistake->text);
@@ -201,21 +201,22 @@ void play_in_browser(PlayTable& table, screen::Terminal& terminal) {
                 {"choices", sentences_of(table.game())},
                 {"has_ended", table.has_ended()}};
   };
-  page::serve({.page = [&] { return page::html_of(table.album(), game_json({})); },
-               .post =
-                   [&](const std::string& word) {
-                     const std::vector<std::string> said = table.hear(word);
-                     return page::album_json(table.album(), game_json(said)).dump();
-                   },
-               .is_done = [&] { return table.has_ended(); }},
-              [&](const std::string& address) {
-                terminal.line(fmt::format("Open {} in a browser. Ctrl-C ends the game.", address));
-                terminal.flush();
-              });
+  visualizer::serve(
+      {.page = [&] { return visualizer::html_of(table.album(), game_json({})); },
+       .post =
+           [&](const std::string& word) {
+             const std::vector<std::string> said = table.hear(word);
+             return visualizer::album_json(table.album(), game_json(said)).dump();
+           },
+       .is_done = [&] { return table.has_ended(); }},
+      [&](const std::string& address) {
+        terminal.line(fmt::format("Open {} in a browser. Ctrl-C ends the game.", address));
+        terminal.flush();
+      });
 }
 
 Json play_json(const PlayTable& table) {
-  const page::Play& game = table.game();
+  const visualizer::Play& game = table.game();
   return {{"problem", table.setting().problem.name},
           {"exploration", table.search().name},
           {"implementation", table.setting().implementation.word()},
@@ -228,29 +229,30 @@ Json play_json(const PlayTable& table) {
           {"replay", table.command()}};
 }
 
-int play_at(PlayTable& table, const PlayOptions& options, screen::Terminal& terminal) {
+int play_at(PlayTable& table, const PlayOptions& options, terminal::Terminal& terminal) {
   table.choose_all(options.choices);
   if (options.json) {
     terminal.line(play_json(table).dump());
   } else if (!options.pictures.are_printed()) {
     options.web ? play_in_browser(table, terminal) : play_in_terminal(table, terminal);
     terminal.line();
-    terminal.paragraph(terminal.styled(screen::Style::strong, table.outcome()));
+    terminal.paragraph(terminal.styled(terminal::Style::strong, table.outcome()));
     if (const auto& mistake = table.game().mistake()) terminal.paragraph(printable(mistake->text));
-    story::print_command("Replay: ", table.command(), terminal);
+    narration::print_command("Replay: ", table.command(), terminal);
   }
   if (!options.save.empty()) {
-    search::save_way(options.save, {.problem = std::string(table.setting().problem.name),
-                                    .exploration = table.setting().search,
-                                    .opening = table.search().opening_text(),
-                                    .implementation = table.setting().implementation.word(),
-                                    .steps = table.game().steps()});
+    model_checker::save_way(options.save, {.problem = std::string(table.setting().problem.name),
+                                           .exploration = table.setting().search,
+                                           .opening = table.search().opening_text(),
+                                           .implementation = table.setting().implementation.word(),
+                                           .steps = table.game().steps()});
   }
   if (options.pictures.are_wanted()) options.pictures.draw(table.album(), terminal);
   return table.game().film().is_broken ? exit_violation : exit_fine;
 }
 
-int play(const problem::Problem& problem, const PlayOptions& options, screen::Terminal& terminal) {
+int play(const problem::Problem& problem, const PlayOptions& options,
+         terminal::Terminal& terminal) {
   check_playable(problem);
   if (options.list) return list_games(problem, options.json, terminal);
   if (options.web && (options.json || options.pictures.are_printed())) {
@@ -259,19 +261,19 @@ int play(const problem::Problem& problem, const PlayOptions& options, screen::Te
   if (options.any_fault && !options.save.empty()) {
     throw UsageError("--save: keeps a way within the bounds of its search; leave out --any-fault");
   }
-  screen::check_file_name("--save", options.save, "way.json");
-  const page::Pictures& pictures = options.pictures;
-  screen::check_files_differ(
+  terminal::check_file_name("--save", options.save, "way.json");
+  const visualizer::Pictures& pictures = options.pictures;
+  terminal::check_files_differ(
       {{"--save", options.save}, {"--html", pictures.html}, {"--svg", pictures.svg}});
-  if (!options.save.empty()) (void)screen::Terminal("--save", options.save);  // before the game
+  if (!options.save.empty()) (void)terminal::Terminal("--save", options.save);  // before the game
   try {
     PlayTable table(setting_of(problem, options));
     return play_at(table, options, terminal);
   } catch (const NodeFailure& error) {
     terminal.finish();
-    const check::RunFailure failure = check::failure_of(error);
-    if (!options.json) story::print_failure(failure, terminal);
-    if (options.json) terminal.line(Json{{"failure", story::failure_json(failure)}}.dump());
+    const properties::RunFailure failure = properties::failure_of(error);
+    if (!options.json) narration::print_failure(failure, terminal);
+    if (options.json) terminal.line(Json{{"failure", narration::failure_json(failure)}}.dump());
     return exit_violation;
   }
 }
@@ -323,7 +325,7 @@ int play_command(const problem::Problem& problem, const Words& words) {
   parser.parse(fmt::format("dsys {} play", problem.name), words);
   options.pictures.settle(options.json);
   sort_out_game(problem, parser, player.place, options);
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   std::string scenario;
   const auto implementation = player.named(problem, parser, scenario, terminal);
   if (!implementation) return finished(terminal, exit_violation);

@@ -58,7 +58,8 @@ Json row_json(const PlannedProblem& planned, const study::ProblemProgress& progr
           {"next", problem == nullptr ? "" : study::next_step(*problem, progress)}};
 }
 
-int show_progress(std::span<const PlannedProblem> problems, bool json, screen::Terminal& terminal) {
+int show_progress(std::span<const PlannedProblem> problems, bool json,
+                  terminal::Terminal& terminal) {
   const study::Progress all = study::known_progress();
   if (json) {
     Json rows = Json::array();
@@ -68,14 +69,14 @@ int show_progress(std::span<const PlannedProblem> problems, bool json, screen::T
     terminal.line(Json{{"problems", rows}}.dump());
     return exit_fine;
   }
-  terminal.line(terminal.styled(screen::Style::strong, "Your progress"));
+  terminal.line(terminal.styled(terminal::Style::strong, "Your progress"));
   if (!study::progress_path()) {
     terminal.paragraph("It is not kept: neither XDG_STATE_HOME nor HOME is set.");
   }
   for (const PlannedProblem& one : problems) {
     const std::string label = fmt::format("  {:<13} ", one.name);
     if (one.problem == nullptr) {
-      terminal.labelled(terminal.styled(screen::Style::faint, label), "not in this program");
+      terminal.labelled(terminal.styled(terminal::Style::faint, label), "not in this program");
       continue;
     }
     const study::ProblemProgress progress = progress_of(all, one.name);
@@ -94,8 +95,8 @@ int progress_command(std::span<const PlannedProblem> problems, const Words& word
   bool json = false;
   parser.add_flag("--json", json, "one JSON document");
   parser.parse("dsys progress", words);
-  screen::Terminal terminal;
-  const screen::Paging paging(terminal, !json);
+  terminal::Terminal terminal;
+  const terminal::Paging paging(terminal, !json);
   return finished(terminal, show_progress(problems, json, terminal));
 }
 

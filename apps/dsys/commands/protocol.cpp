@@ -17,13 +17,13 @@
 namespace dsys::cli {
 namespace {
 
-Json field_json(const bridge::FieldType& field) {
+Json field_json(const node_protocol::FieldType& field) {
   return {{"name", field.name},
-          {"type", bridge::text_of(*field.holds)},
+          {"type", node_protocol::text_of(*field.holds)},
           {"default", Json::raw(field.standard)}};
 }
 
-Json type_json(const bridge::NamedType& type) {
+Json type_json(const node_protocol::NamedType& type) {
   return {{"name", type.name}, {"fields", Json::array_of(type.fields, field_json)}};
 }
 
@@ -34,40 +34,43 @@ Json enumeration_json(const Type* enumeration) {
                                     [](const Enumerator& one) { return one.name; })}};
 }
 
-void print_type(const bridge::NamedType& type, screen::Terminal& terminal) {
-  terminal.line("  " + terminal.styled(screen::Style::node, type.name));
+void print_type(const node_protocol::NamedType& type, terminal::Terminal& terminal) {
+  terminal.line("  " + terminal.styled(terminal::Style::node, type.name));
   std::size_t width = 0;
-  for (const bridge::FieldType& field : type.fields) width = std::max(width, field.name.size());
-  for (const bridge::FieldType& field : type.fields) {
-    terminal.labelled(fmt::format("    {:<{}}  ", field.name, width),
-                      fmt::format("{}, default {}", bridge::text_of(*field.holds), field.standard));
+  for (const node_protocol::FieldType& field : type.fields)
+    width = std::max(width, field.name.size());
+  for (const node_protocol::FieldType& field : type.fields) {
+    terminal.labelled(
+        fmt::format("    {:<{}}  ", field.name, width),
+        fmt::format("{}, default {}", node_protocol::text_of(*field.holds), field.standard));
   }
 }
 
-int print_protocol(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
-  const std::vector<bridge::TypeGroup> protocol = problem.protocol();
+int print_protocol(const problem::Problem& problem, bool json, terminal::Terminal& terminal) {
+  const std::vector<node_protocol::TypeGroup> protocol = problem.protocol();
   if (json) {
     Json document = {{"problem", problem.name}, {"role", problem.role}};
-    for (const bridge::TypeGroup& group : protocol) {
+    for (const node_protocol::TypeGroup& group : protocol) {
       document[group.name] = Json::array_of(group.types, type_json);
     }
-    document["enumerations"] = Json::array_of(bridge::enumerations_in(protocol), enumeration_json);
+    document["enumerations"] =
+        Json::array_of(node_protocol::enumerations_in(protocol), enumeration_json);
     terminal.line(document.dump());
     return exit_fine;
   }
   terminal.line(
-      terminal.styled(screen::Style::strong,
+      terminal.styled(terminal::Style::strong,
                       fmt::format("What a program that plays a {} of {} exchanges with the world",
                                   problem.role, problem.name)));
   terminal.paragraph(
       "One JSON object a line: an event in, an answer with its effects out. A value is an object "
       "with \"type\" and these fields; one that is left out has its default. The rules are in "
       "common/node_protocol/README.md, and in the PROTOCOL.md of every starter kit.");
-  for (const bridge::TypeGroup& group : protocol) {
+  for (const node_protocol::TypeGroup& group : protocol) {
     if (group.types.empty()) continue;
     terminal.line();
-    terminal.line(terminal.styled(screen::Style::strong, group.name));
-    for (const bridge::NamedType& type : group.types) print_type(type, terminal);
+    terminal.line(terminal.styled(terminal::Style::strong, group.name));
+    for (const node_protocol::NamedType& type : group.types) print_type(type, terminal);
   }
   return exit_fine;
 }
@@ -81,8 +84,8 @@ int protocol_command(const problem::Problem& problem, const Words& words) {
   bool json = false;
   parser.add_flag("--json", json, "one JSON document");
   parser.parse(fmt::format("dsys {} protocol", problem.name), words);
-  screen::Terminal terminal;
-  const screen::Paging paging(terminal, !json);
+  terminal::Terminal terminal;
+  const terminal::Paging paging(terminal, !json);
   return finished(terminal, print_protocol(problem, json, terminal));
 }
 

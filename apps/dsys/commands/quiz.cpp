@@ -138,34 +138,34 @@ std::string title_of(const Deck& deck, const Card& card) {
   return deck.is_mixed ? fmt::format("{}, {}", card.problem->name, number) : number;
 }
 
-void print_question(const study::Question& question, screen::Terminal& terminal) {
+void print_question(const study::Question& question, terminal::Terminal& terminal) {
   terminal.paragraph(question.text, 2);
   if (question.is_choice()) terminal.line();
   for (const study::Choice& one : question.choices) {
     const std::string letter(1, one.letter);
-    terminal.labelled(fmt::format("    {}  ", terminal.styled(screen::Style::strong, letter)),
+    terminal.labelled(fmt::format("    {}  ", terminal.styled(terminal::Style::strong, letter)),
                       one.text);
   }
 }
 
-void print_judgement(const Judged& judged, screen::Terminal& terminal) {
+void print_judgement(const Judged& judged, terminal::Terminal& terminal) {
   const study::Question& question = judged.card->question;
   terminal.line();
   terminal.line(judged.right
-                    ? terminal.styled(screen::Style::good, "  Right.")
-                    : (judged.given ? terminal.styled(screen::Style::bad, "  Wrong.")
+                    ? terminal.styled(terminal::Style::good, "  Right.")
+                    : (judged.given ? terminal.styled(terminal::Style::bad, "  Wrong.")
                                     : "  Good that you say so.") +
                           fmt::format(" The answer is {}.", study::to_string(question.answer)));
   terminal.paragraph(question.explanation, 2);
-  terminal.labelled(terminal.styled(screen::Style::faint, "  Source: "), question.source);
+  terminal.labelled(terminal.styled(terminal::Style::faint, "  Source: "), question.source);
   terminal.line();
 }
 
-int list_questions(const Deck& deck, screen::Terminal& terminal) {
-  terminal.line(terminal.styled(screen::Style::strong, deck.title));
+int list_questions(const Deck& deck, terminal::Terminal& terminal) {
+  terminal.line(terminal.styled(terminal::Style::strong, deck.title));
   for (const Card& card : deck.cards) {
     terminal.line();
-    terminal.line(terminal.styled(screen::Style::strong, title_of(deck, card)));
+    terminal.line(terminal.styled(terminal::Style::strong, title_of(deck, card)));
     print_question(card.question, terminal);
   }
   terminal.line();
@@ -198,7 +198,7 @@ std::uint64_t right_of(const std::vector<Judged>& judged) {
       std::count_if(judged.begin(), judged.end(), [](const Judged& one) { return one.right; }));
 }
 
-void print_score(const std::vector<ProblemScore>& scores, screen::Terminal& terminal) {
+void print_score(const std::vector<ProblemScore>& scores, terminal::Terminal& terminal) {
   study::Score sum;
   std::vector<std::string> parts;
   for (const auto& [problem, score] : scores) {
@@ -206,11 +206,11 @@ void print_score(const std::vector<ProblemScore>& scores, screen::Terminal& term
     parts.push_back(fmt::format("{} {} of {}", problem->name, score.points, score.of));
   }
   const std::string whole =
-      terminal.styled(screen::Style::strong, fmt::format("Score: {} of {}", sum.points, sum.of));
+      terminal.styled(terminal::Style::strong, fmt::format("Score: {} of {}", sum.points, sum.of));
   terminal.line(parts.size() > 1 ? fmt::format("{} ({})", whole, fmt::join(parts, ", ")) : whole);
 }
 
-void print_reading(std::vector<Judged> judged, screen::Terminal& terminal) {
+void print_reading(std::vector<Judged> judged, terminal::Terminal& terminal) {
   std::sort(judged.begin(), judged.end(), [](const Judged& left, const Judged& right) {
     return std::less<>{}(left.card, right.card);  // all in one deck: in the order of the file
   });
@@ -275,7 +275,7 @@ void note_answers(std::span<const Judged> judged) {
 
 // Every quiz ends here, however it was answered.
 int finish_quiz(const Deck& deck, const std::vector<Judged>& judged, const QuizOptions& options,
-                screen::Terminal& terminal) {
+                terminal::Terminal& terminal) {
   const std::vector<ProblemScore> scores = scores_of(judged);
   if (options.json) {
     terminal.line(json_of(deck, judged).dump());
@@ -335,12 +335,12 @@ std::vector<Judged> judge_given(const Deck& deck, const std::string& words) {
                                in_quotes(answers.begin()->first), question_range(deck)));
 }
 
-int judge_answers(const Deck& deck, const QuizOptions& options, screen::Terminal& terminal) {
+int judge_answers(const Deck& deck, const QuizOptions& options, terminal::Terminal& terminal) {
   const std::vector<Judged> judged = judge_given(deck, *options.answers);
   note_answers(judged);
   if (options.json) return finish_quiz(deck, judged, options, terminal);
   for (const Judged& one : judged) {
-    terminal.line(terminal.styled(screen::Style::strong, title_of(deck, *one.card)));
+    terminal.line(terminal.styled(terminal::Style::strong, title_of(deck, *one.card)));
     print_question(one.card->question, terminal);
     terminal.line();
     terminal.line(fmt::format("  Your answer: {}", one.given ? study::to_string(*one.given) : "?"));
@@ -353,7 +353,7 @@ int judge_answers(const Deck& deck, const QuizOptions& options, screen::Terminal
 
 // One line of standard input, without blanks around it; none: the input has ended. What does not
 // come from a keyboard is not on the screen yet.
-std::optional<std::string> typed_line(screen::Terminal& terminal) {
+std::optional<std::string> typed_line(terminal::Terminal& terminal) {
   constexpr std::size_t length_max = 1000;
   const ScopedSignalInterrupt interrupt(SIGINT);
   std::string line;
@@ -371,7 +371,7 @@ std::optional<std::string> typed_line(screen::Terminal& terminal) {
 
 // Asks until an answer can be one. None: the quiz is over. A pipe that never has an answer is
 // refused, since it may never end.
-std::optional<Judged> ask(const Card& card, screen::Terminal& terminal) {
+std::optional<Judged> ask(const Card& card, terminal::Terminal& terminal) {
   const study::Question& question = card.question;
   constexpr unsigned tries_max = 100;
   for (unsigned tries = 0; tries < tries_max || isatty(STDIN_FILENO) != 0; ++tries) {
@@ -390,9 +390,9 @@ std::optional<Judged> ask(const Card& card, screen::Terminal& terminal) {
                                question.number, tries_max, study::wanted_answer(question)));
 }
 
-int ask_questions(const Deck& deck, const QuizOptions& options, screen::Terminal& terminal) {
+int ask_questions(const Deck& deck, const QuizOptions& options, terminal::Terminal& terminal) {
   const std::vector<const Card*> cards = drawn(deck, options);
-  terminal.line(terminal.styled(screen::Style::strong, deck.title));
+  terminal.line(terminal.styled(terminal::Style::strong, deck.title));
   const std::string order =
       options.seed ? fmt::format("in the order of seed {}", *options.seed)
                    : fmt::format("those that you had wrong first, then in today's order (seed {})",
@@ -405,8 +405,8 @@ int ask_questions(const Deck& deck, const QuizOptions& options, screen::Terminal
   for (const Card* const card : cards) {
     const std::string place = fmt::format("{} of {}", judged.size() + 1, cards.size());
     terminal.line(
-        terminal.styled(screen::Style::strong, place) +
-        terminal.styled(screen::Style::faint, fmt::format("  {}", title_of(deck, *card))));
+        terminal.styled(terminal::Style::strong, place) +
+        terminal.styled(terminal::Style::faint, fmt::format("  {}", title_of(deck, *card))));
     print_question(card->question, terminal);
     terminal.line();
     const auto given = ask(*card, terminal);
@@ -435,14 +435,15 @@ void check_options(const QuizOptions& options) {
   }
 }
 
-int run_quiz(const Deck& deck, const QuizOptions& options, screen::Terminal& terminal) {
+int run_quiz(const Deck& deck, const QuizOptions& options, terminal::Terminal& terminal) {
   check_options(options);
   if (options.list) return list_questions(deck, terminal);
   if (options.answers) return judge_answers(deck, options, terminal);
   return ask_questions(deck, options, terminal);
 }
 
-int quiz(const problem::Problem& problem, const QuizOptions& options, screen::Terminal& terminal) {
+int quiz(const problem::Problem& problem, const QuizOptions& options,
+         terminal::Terminal& terminal) {
   const std::string name(problem.name);
   Deck deck{.title = fmt::format("{}: quiz", problem.title), .words = name + " quiz", .name = name};
   add_cards(deck, problem);
@@ -451,7 +452,7 @@ int quiz(const problem::Problem& problem, const QuizOptions& options, screen::Te
 }
 
 int mixed_quiz(std::span<const PlannedProblem> problems, const QuizOptions& options,
-               screen::Terminal& terminal) {
+               terminal::Terminal& terminal) {
   Deck deck{.title = "Quiz over all problems", .words = "quiz", .name = "all", .is_mixed = true};
   for (const PlannedProblem& one : problems) {
     if (one.problem != nullptr) add_cards(deck, one.problem());
@@ -500,7 +501,7 @@ QuizRequest quiz_request(const std::string& about, const std::string& name, cons
 int quiz_command(const problem::Problem& problem, const Words& words) {
   const QuizRequest request =
       quiz_request(std::string(problem.title), fmt::format("dsys {} quiz", problem.name), words);
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   if (!request.anki.empty())
     return finished(terminal, write_cards({&problem}, request.anki, terminal));
   return finished(terminal, quiz(problem, request.options, terminal));
@@ -508,7 +509,7 @@ int quiz_command(const problem::Problem& problem, const Words& words) {
 
 int mixed_quiz_command(std::span<const PlannedProblem> problems, const Words& words) {
   const QuizRequest request = quiz_request("all problems", "dsys quiz", words);
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   if (!request.anki.empty())
     return finished(terminal, write_cards(course_of(problems), request.anki, terminal));
   return finished(terminal, mixed_quiz(problems, request.options, terminal));

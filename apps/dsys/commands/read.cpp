@@ -31,17 +31,17 @@ struct ReadOptions {
   bool plain = false;  // neither colour nor box characters nor a pager
 };
 
-std::span<const screen::Section> section_named(std::string_view name,
-                                               std::span<const screen::Section> sections,
-                                               const problem::Problem& problem) {
+std::span<const terminal::Section> section_named(std::string_view name,
+                                                 std::span<const terminal::Section> sections,
+                                                 const problem::Problem& problem) {
   const std::string wanted = in_small_letters(name);
   const auto found =
-      std::find_if(sections.begin(), sections.end(), [&](const screen::Section& section) {
+      std::find_if(sections.begin(), sections.end(), [&](const terminal::Section& section) {
         return in_small_letters(section.head).starts_with(wanted);
       });
   if (found != sections.end()) return {found, 1};
   std::string heads;
-  for (const screen::Section& section : sections) {
+  for (const terminal::Section& section : sections) {
     heads.append(heads.empty() ? "" : " | ").append(section.head);
   }
   throw UsageError(
@@ -49,47 +49,47 @@ std::span<const screen::Section> section_named(std::string_view name,
                   in_quotes(name), problem.name, heads));
 }
 
-screen::Style style_of(screen::TextStyle style) {
+terminal::Style style_of(terminal::TextStyle style) {
   switch (style) {
-    case screen::TextStyle::plain:
-      return screen::Style::plain;
-    case screen::TextStyle::title:
-    case screen::TextStyle::head:
-    case screen::TextStyle::strong:
-      return screen::Style::strong;
-    case screen::TextStyle::emphasis:
-      return screen::Style::emphasis;
-    case screen::TextStyle::code:
-      return screen::Style::node;
-    case screen::TextStyle::link:
-      return screen::Style::link;
-    case screen::TextStyle::faint:
-      return screen::Style::faint;
+    case terminal::TextStyle::plain:
+      return terminal::Style::plain;
+    case terminal::TextStyle::title:
+    case terminal::TextStyle::head:
+    case terminal::TextStyle::strong:
+      return terminal::Style::strong;
+    case terminal::TextStyle::emphasis:
+      return terminal::Style::emphasis;
+    case terminal::TextStyle::code:
+      return terminal::Style::node;
+    case terminal::TextStyle::link:
+      return terminal::Style::link;
+    case terminal::TextStyle::faint:
+      return terminal::Style::faint;
   }
-  return screen::Style::plain;
+  return terminal::Style::plain;
 }
 
-std::string rendered(std::string_view text, bool plain, const screen::Terminal& terminal) {
-  screen::MarkdownOptions options{.width = terminal.width()};
+std::string rendered(std::string_view text, bool plain, const terminal::Terminal& terminal) {
+  terminal::MarkdownOptions options{.width = terminal.width()};
   if (!plain) options.box_characters = terminal.unicode();
   if (!plain && terminal.colour()) {
-    options.paint = [&terminal](screen::TextStyle style, std::string_view part) {
+    options.paint = [&terminal](terminal::TextStyle style, std::string_view part) {
       return terminal.styled(style_of(style), part);
     };
   }
   std::string out;
-  for (const std::string& line : screen::render_markdown(text, options)) out += line + '\n';
+  for (const std::string& line : terminal::render_markdown(text, options)) out += line + '\n';
   return out;
 }
 
 // Long text goes through the pager unless `plain` is set. Returns roughly how much of it was read,
 // from 0 to 1.
-double show_markdown(std::string_view markdown, bool plain, screen::Terminal& terminal) {
+double show_markdown(std::string_view markdown, bool plain, terminal::Terminal& terminal) {
   const std::string text = rendered(markdown, plain, terminal);
   const auto lines = static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n'));
   const bool is_long = terminal.height() && lines >= *terminal.height();
   if (is_long && !plain) {
-    const auto read = screen::shown_in_pager(text);
+    const auto read = terminal::shown_in_pager(text);
     if (read) return static_cast<double>(*read) / static_cast<double>(text.size());
   }
   terminal.line(std::string_view(text).substr(0, text.find_last_not_of('\n') + 1));
@@ -97,14 +97,14 @@ double show_markdown(std::string_view markdown, bool plain, screen::Terminal& te
 }
 
 int read_study_text(const problem::Problem& problem, const ReadOptions& options,
-                    screen::Terminal& terminal) {
-  const std::vector<screen::Section> sections = screen::sections_of(problem.reading);
+                    terminal::Terminal& terminal) {
+  const std::vector<terminal::Section> sections = terminal::sections_of(problem.reading);
   if (options.list) {
-    for (const screen::Section& section : sections) terminal.line(section.head);
+    for (const terminal::Section& section : sections) terminal.line(section.head);
     return exit_fine;
   }
   const bool is_whole = options.section.empty();
-  const std::span<const screen::Section> shown =
+  const std::span<const terminal::Section> shown =
       is_whole ? std::span(sections) : section_named(options.section, sections, problem);
   const std::string_view text = is_whole ? problem.reading : shown.front().text;
   const double share = show_markdown(text, options.plain, terminal);
@@ -112,7 +112,7 @@ int read_study_text(const problem::Problem& problem, const ReadOptions& options,
   if (is_whole && !terminal.height()) return exit_fine;
   const auto read = static_cast<std::size_t>(share * static_cast<double>(text.size()));
   study::note_progress(problem.name, [&](study::ProblemProgress& progress) {
-    for (const screen::Section& section : shown) {
+    for (const terminal::Section& section : shown) {
       const auto end =
           static_cast<std::size_t>(section.text.data() + section.text.size() - text.data());
       if (end <= read) progress.sections_read.emplace(section.head);
@@ -130,7 +130,7 @@ int read_command(const problem::Problem& problem, const Words& words) {
   parser.add_flag("--list", options.list, "list the sections");
   parser.add_flag("--plain", options.plain, "no colour, no box characters, no pager");
   parser.parse(fmt::format("dsys {} read", problem.name), words);
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   return finished(terminal, read_study_text(problem, options, terminal));
 }
 
@@ -140,7 +140,7 @@ int read_interview_command(const Words& words) {
   bool plain = false;
   parser.add_flag("--plain", plain, "no colour, no box characters, no pager");
   parser.parse("dsys read interview", words);
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   show_markdown(text_of(interview::embedded_files, "order.md"), plain, terminal);
   return finished(terminal, exit_fine);
 }

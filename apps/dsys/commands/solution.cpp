@@ -20,7 +20,7 @@ int solution_command(const problem::Problem& problem, const Words& words) {
   parser.add_flag("--whole", options.whole, "only its file, as it is").excludes("--handler");
   parser.add_flag("--anyway", options.anyway, "also before you have 100 points");
   parser.parse(fmt::format("dsys {} solution", problem.name), words);
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   starter_kits::show_solution(problem, options, terminal);
   return finished(terminal, exit_fine);
 }

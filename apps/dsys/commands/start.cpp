@@ -20,7 +20,7 @@ int start_command(const problem::Problem& problem, const Words& words) {
                     fmt::format("one of {}; {} if it is not given",
                                 fmt::join(starter_kits::kit_languages(), ", "), options.language));
   parser.parse(fmt::format("dsys {} start", problem.name), words);
-  screen::Terminal terminal;
+  terminal::Terminal terminal;
   starter_kits::start_kit(problem, options, terminal);
   return finished(terminal, exit_fine);
 }

@@ -21,7 +21,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::live {
+namespace dsys::engines {
 namespace {
 
 // Some flaws need a moment that a real run may miss.
@@ -37,35 +37,36 @@ Json real_flaws_json(const Offer& offer) {
   return {{"problem", offer.problem.name}, {"engine", engine_json(offer)}, {"flaws", flaws}};
 }
 
-void print_real_flaws(const Offer& offer, screen::Terminal& terminal) {
+void print_real_flaws(const Offer& offer, terminal::Terminal& terminal) {
   const auto& flaws = offer.engine.flaws;
-  terminal.paragraph(terminal.styled(
-      screen::Style::strong, fmt::format("{}: {} of {} flaws break on {}.", offer.problem.title,
-                                         flaws.size(), offer.problem.flaws.size(), offer.text())));
+  terminal.paragraph(
+      terminal.styled(terminal::Style::strong,
+                      fmt::format("{}: {} of {} flaws break on {}.", offer.problem.title,
+                                  flaws.size(), offer.problem.flaws.size(), offer.text())));
   terminal.line();
   for (const auto& [id, exposure] : flaws) {
     terminal.line(fmt::format(
-        "  {}  {}", terminal.styled(screen::Style::strong, id),
-        terminal.styled(screen::Style::faint, fmt::format("breaks {}", exposure.property))));
+        "  {}  {}", terminal.styled(terminal::Style::strong, id),
+        terminal.styled(terminal::Style::faint, fmt::format("breaks {}", exposure.property))));
     terminal.paragraph(find_flaw(offer.problem, id)->story, 6);
   }
   terminal.line();
-  story::print_command(
+  narration::print_command(
       "Run one: ",
       fmt::format("dsys {} break {} {}", offer.problem.name, flaws.at(0).id, offer.words()),
       terminal);
 }
 
 // Throws UsageError that says why there is none.
-const check::Exposure& real_exposure(const Offer& offer, const check::Flaw& flaw,
-                                     const std::string& property) {
+const properties::Exposure& real_exposure(const Offer& offer, const properties::Flaw& flaw,
+                                          const std::string& property) {
   for (const auto& [id, exposure] : offer.engine.flaws) {
     if (id != flaw.id) continue;
     if (property.empty() || property == exposure.property) return exposure;
     throw UsageError(fmt::format("--property {}: on {} {} breaks {}", in_quotes(property),
                                  offer.system.title, id, exposure.property));
   }
-  const check::Exposure& simulated = flaw.exposures.front();
+  const properties::Exposure& simulated = flaw.exposures.front();
   std::string why = offer.why_not_played(flaw.id);
   const std::string_view not_judged = offer.why_not_judged(simulated.property);
   if (why.empty() && !not_judged.empty())
@@ -80,9 +81,9 @@ const check::Exposure& real_exposure(const Offer& offer, const check::Flaw& flaw
 // One flaw, and then the reference.
 struct Comparison {
   const Offer& offer;
-  const check::Flaw& flaw;
-  const check::Exposure& exposure;
-  screen::Terminal& terminal;
+  const properties::Flaw& flaw;
+  const properties::Exposure& exposure;
+  terminal::Terminal& terminal;
 
   problem::RunRequest of_flaw(trace::Detail record = trace::Detail::nothing) const {
     return {.scenario = std::string(exposure.scenario),
@@ -92,7 +93,7 @@ struct Comparison {
             .record = record};
   }
 
-  problem::RunRequest of_reference(const check::Verdict& flawed) const {
+  problem::RunRequest of_reference(const properties::Verdict& flawed) const {
     problem::RunRequest request = of_flaw();
     request.variant.reset();
     const Duration whole = find_scenario(offer.problem, exposure.scenario)->length;
@@ -105,35 +106,35 @@ struct Comparison {
     for (unsigned i = 0; i < attempts_max && !flawed.result.any_broken(); ++i) {
       flawed = run(offer, of_flaw(trace::Detail::all));
     }
-    const check::Verdict& verdict = flawed.result.verdicts.at(0);
-    const check::RunResult reference = run(offer, of_reference(verdict)).result;
+    const properties::Verdict& verdict = flawed.result.verdicts.at(0);
+    const properties::RunResult reference = run(offer, of_reference(verdict)).result;
     const Json document = {{"flaw", flaw.id},
                            {"story", flaw.story},
                            {"scenario", exposure.scenario},
                            {"seed", exposure.seed},
                            {"engine", engine_json(offer)},
-                           {"verdict", story::verdict_json(verdict)},
-                           {"reference", story::verdict_json(reference.verdicts.at(0))},
-                           {"trace", story::trace_json(flawed.entries)}};
+                           {"verdict", narration::verdict_json(verdict)},
+                           {"reference", narration::verdict_json(reference.verdicts.at(0))},
+                           {"trace", narration::trace_json(flawed.entries)}};
     terminal.line(document.dump());
     return verdict.is_broken();
   }
 
-  bool breaks_on_screen(story::TraceForm form, story::VerdictForm verdicts) const {
+  bool breaks_on_screen(narration::TraceForm form, narration::VerdictForm verdicts) const {
     const auto headed = [&](std::string_view head) {
       return Telling{.form = form, .print_head = [this, head](const Opening& /*opening*/) {
-                       terminal.line(terminal.styled(screen::Style::strong, head));
+                       terminal.line(terminal.styled(terminal::Style::strong, head));
                      }};
     };
     const Telling first{.form = form,
                         .print_head = [this](const Opening& opening) { print_head(opening); }};
-    check::RunResult flawed = tell_run(offer, of_flaw(), first, terminal);
+    properties::RunResult flawed = tell_run(offer, of_flaw(), first, terminal);
     for (unsigned i = 1; i < attempts_max && !flawed.any_broken(); ++i) {
       flawed = tell_run(offer, of_flaw(), headed("It got away: the moment did not come. Once more"),
                         terminal);
     }
     if (!flawed.any_broken()) {
-      if (flawed.failure) story::print_failure(*flawed.failure, terminal);
+      if (flawed.failure) narration::print_failure(*flawed.failure, terminal);
       terminal.paragraph(
           fmt::format("It got away {} times, as it may for years in production. The simulator "
                       "makes the moment:",
@@ -141,20 +142,20 @@ struct Comparison {
       terminal.line(fmt::format("  dsys {} break {}", offer.problem.name, flaw.id));
       return false;
     }
-    story::print_broken(flawed.verdicts[0], terminal);
+    narration::print_broken(flawed.verdicts[0], terminal);
     terminal.line();
     terminal.flush();
     const Telling last = headed("The reference under the same schedule");
-    story::tell_verdicts(offer.problem,
-                         tell_run(offer, of_reference(flawed.verdicts[0]), last, terminal),
-                         verdicts, terminal);
+    narration::tell_verdicts(offer.problem,
+                             tell_run(offer, of_reference(flawed.verdicts[0]), last, terminal),
+                             verdicts, terminal);
     return true;
   }
 
   void print_head(const Opening& opening) const {
-    const sim::Scenario& scenario = *find_scenario(offer.problem, exposure.scenario);
+    const simulator::Scenario& scenario = *find_scenario(offer.problem, exposure.scenario);
     terminal.paragraph(
-        terminal.styled(screen::Style::strong, fmt::format("{}, on {}", flaw.id, offer.text())));
+        terminal.styled(terminal::Style::strong, fmt::format("{}, on {}", flaw.id, offer.text())));
     terminal.paragraph(flaw.story);
     terminal.paragraph(fmt::format("Schedule: scenario {} ({}), in real time: {}", scenario.name,
                                    scenario.id, scenario.title));
@@ -164,21 +165,21 @@ struct Comparison {
 
 }  // namespace
 
-int break_flaw(const Offer& offer, const cli::BreakOptions& options, screen::Terminal& terminal) {
+int break_flaw(const Offer& offer, const cli::BreakOptions& options, terminal::Terminal& terminal) {
   if (options.flaw.empty()) {
     options.json ? terminal.line(real_flaws_json(offer).dump()) : print_real_flaws(offer, terminal);
     return exit_fine;
   }
-  const check::Flaw& flaw = problem::flaw_named(offer.problem, options.flaw);
+  const properties::Flaw& flaw = problem::flaw_named(offer.problem, options.flaw);
   const Comparison comparison{offer, flaw, real_exposure(offer, flaw, options.property), terminal};
-  const bool breaks = options.json
-                          ? comparison.breaks_in_document()
-                          : comparison.breaks_on_screen(
-                                options.form.value_or(story::TraceForm::story), options.verdicts);
+  const bool breaks =
+      options.json ? comparison.breaks_in_document()
+                   : comparison.breaks_on_screen(options.form.value_or(narration::TraceForm::story),
+                                                 options.verdicts);
   study::note_progress(offer.problem.name, [&](study::ProblemProgress& progress) {
     progress.flaws_seen.emplace(flaw.id);
   });
   return breaks ? exit_violation : exit_fine;
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -22,14 +22,14 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::live {
+namespace dsys::engines {
 namespace {
 
 void print_demo_head(const Offer& offer, const cli::Chosen& chosen,
-                     const check::RunOptions& options, const Opening& opening,
-                     screen::Terminal& terminal) {
-  const sim::Scenario& scenario = *chosen.scenario;
-  terminal.paragraph(terminal.styled(screen::Style::strong,
+                     const properties::RunOptions& options, const Opening& opening,
+                     terminal::Terminal& terminal) {
+  const simulator::Scenario& scenario = *chosen.scenario;
+  terminal.paragraph(terminal.styled(terminal::Style::strong,
                                      fmt::format("{}: {}", offer.problem.title, scenario.title)));
   terminal.paragraph(fmt::format("Scenario {} ({}), {}, on {}, in real time: up to {}.",
                                  scenario.name, scenario.id, chosen.implementation.text(),
@@ -43,18 +43,18 @@ void print_demo_head(const Offer& offer, const cli::Chosen& chosen,
   }
 }
 
-void print_demo_end(const Offer& offer, const cli::Chosen& chosen, story::VerdictForm form,
-                    screen::Terminal& terminal) {
+void print_demo_end(const Offer& offer, const cli::Chosen& chosen, narration::VerdictForm form,
+                    terminal::Terminal& terminal) {
   const std::vector<std::string_view>& wanted = chosen.scenario->properties;
   std::vector<std::string> left_out;
-  for (const check::Property& property : offer.problem.properties) {
-    const check::PropertyText& one = property.text;
+  for (const properties::Property& property : offer.problem.properties) {
+    const properties::PropertyText& one = property.text;
     if (offer.why_not_judged(one.id).empty() ||
         std::count(wanted.begin(), wanted.end(), one.id) == 0)
       continue;
     left_out.push_back(fmt::format("{} {}", one.id, one.name));
   }
-  if (!left_out.empty() && form == story::VerdictForm::each) {
+  if (!left_out.empty() && form == narration::VerdictForm::each) {
     terminal.labelled("  unjudged  ", fmt::format("{}", fmt::join(left_out, ", ")));
   } else if (!left_out.empty()) {
     terminal.paragraph(fmt::format("{} more {} judged in the simulator only.", left_out.size(),
@@ -66,12 +66,13 @@ void print_demo_end(const Offer& offer, const cli::Chosen& chosen, story::Verdic
         fmt::format("Whether your program gets its work done is judged by `dsys {} grade`.",
                     offer.problem.name));
   }
-  story::print_command("What else runs and is judged here: ",
-                       fmt::format("dsys {} list {}", offer.problem.name, offer.words()), terminal);
+  narration::print_command("What else runs and is judged here: ",
+                           fmt::format("dsys {} list {}", offer.problem.name, offer.words()),
+                           terminal);
 }
 
 // What is for programs has the forms that it has in the simulator.
-int demo_for_programs(const Offer& offer, cli::DemoOptions options, screen::Terminal& terminal) {
+int demo_for_programs(const Offer& offer, cli::DemoOptions options, terminal::Terminal& terminal) {
   Audience audience;
   if (!options.json) audience.on_time = [&](Time /*now*/) { terminal.flush(); };
   options.on_engine = [&](const problem::RunRequest& request) {
@@ -83,8 +84,8 @@ int demo_for_programs(const Offer& offer, cli::DemoOptions options, screen::Term
 
 }  // namespace
 
-int demo(const Offer& offer, cli::DemoOptions options, screen::Terminal& terminal) {
-  if (options.json || options.metrics || options.form == story::TraceForm::json) {
+int demo(const Offer& offer, cli::DemoOptions options, terminal::Terminal& terminal) {
+  if (options.json || options.metrics || options.form == narration::TraceForm::json) {
     return demo_for_programs(offer, std::move(options), terminal);
   }
   if (options.scenario.empty()) options.scenario = offer.problem.default_scenario;
@@ -98,16 +99,16 @@ int demo(const Offer& offer, cli::DemoOptions options, screen::Terminal& termina
   const auto print_head = [&](const Opening& opening) {
     print_demo_head(offer, chosen, options.run, opening, terminal);
   };
-  const check::RunResult result =
+  const properties::RunResult result =
       tell_run(offer, request, {options.form, options.lanes, print_head}, terminal);
   if (find_scenario(offer.engine.problem, request.scenario) != nullptr) {
     study::note_progress(offer.problem.name, [&](study::ProblemProgress& progress) {
       progress.scenarios_seen.emplace(request.scenario);
     });
   }
-  story::tell_verdicts(offer.problem, result, options.verdicts, terminal);
+  narration::tell_verdicts(offer.problem, result, options.verdicts, terminal);
   print_demo_end(offer, chosen, options.verdicts, terminal);
   return result.is_fine() ? exit_fine : exit_violation;
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -13,18 +13,18 @@
 #include <string_view>
 #include <utility>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 // By then the site is gone, with its servers and its folder.
 int status_of(const std::function<int()>& verb) {
   try {
     return verb();
   } catch (const ExternalError& failure) {
-    screen::complain(failure.what());
+    terminal::complain(failure.what());
     return exit_not_judged;
   } catch (const net::Interrupted& interrupted) {
     if (interrupted.signal == SIGPIPE) return exit_fine;
-    screen::complain("interrupted: what this run had started and stored is gone");
+    terminal::complain("interrupted: what this run had started and stored is gone");
     // So a shell knows that its loop is to end, too.
     (void)std::signal(interrupted.signal, SIG_DFL);
     (void)std::raise(interrupted.signal);
@@ -41,18 +41,18 @@ bool Verbs::has_scenario(std::string_view word) const {
 }
 
 int Verbs::demo(const EngineOptions& on, cli::DemoOptions options,
-                screen::Terminal& terminal) const {
+                terminal::Terminal& terminal) const {
   const Offer offer(engine_(), on, options.scenario);
-  return status_of([&] { return live::demo(offer, std::move(options), terminal); });
+  return status_of([&] { return engines::demo(offer, std::move(options), terminal); });
 }
 
 int Verbs::break_flaw(const EngineOptions& on, const cli::BreakOptions& options,
-                      screen::Terminal& terminal) const {
-  return status_of([&] { return live::break_flaw(Offer(engine_(), on), options, terminal); });
+                      terminal::Terminal& terminal) const {
+  return status_of([&] { return engines::break_flaw(Offer(engine_(), on), options, terminal); });
 }
 
-int Verbs::list(const EngineOptions& on, bool json, screen::Terminal& terminal) const {
-  return live::list(Offer(engine_(), on), json, terminal);
+int Verbs::list(const EngineOptions& on, bool json, terminal::Terminal& terminal) const {
+  return engines::list(Offer(engine_(), on), json, terminal);
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

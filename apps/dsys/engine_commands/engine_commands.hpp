@@ -10,15 +10,15 @@
 #include <functional>
 #include <string_view>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 struct Engine;
 class Offer;
 
 // Each in a file of its name.
-int demo(const Offer& offer, cli::DemoOptions options, screen::Terminal& terminal);
-int break_flaw(const Offer& offer, const cli::BreakOptions& options, screen::Terminal& terminal);
-int list(const Offer& offer, bool json, screen::Terminal& terminal);
+int demo(const Offer& offer, cli::DemoOptions options, terminal::Terminal& terminal);
+int break_flaw(const Offer& offer, const cli::BreakOptions& options, terminal::Terminal& terminal);
+int list(const Offer& offer, bool json, terminal::Terminal& terminal);
 
 // Calls a verb. What ends it early, a failure of the system or a signal, is said in one line.
 int status_of(const std::function<int()>& verb);
@@ -30,10 +30,10 @@ class Verbs final : public cli::LiveVerbs {
 
   bool has_scenario(std::string_view word) const override;
   int demo(const EngineOptions& on, cli::DemoOptions options,
-           screen::Terminal& terminal) const override;
+           terminal::Terminal& terminal) const override;
   int break_flaw(const EngineOptions& on, const cli::BreakOptions& options,
-                 screen::Terminal& terminal) const override;
-  int list(const EngineOptions& on, bool json, screen::Terminal& terminal) const override;
+                 terminal::Terminal& terminal) const override;
+  int list(const EngineOptions& on, bool json, terminal::Terminal& terminal) const override;
 
  private:
   const Engine& (*engine_)();
@@ -45,4 +45,4 @@ const cli::LiveVerbs* verbs_of() {
   return &verbs;
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -17,28 +17,28 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::live {
+namespace dsys::engines {
 namespace {
 
 // Names by the reason for which they are set aside.
 using ByReason = std::map<std::string, std::vector<std::string_view>>;
 
-void print_section(std::string_view head, screen::Terminal& terminal) {
+void print_section(std::string_view head, terminal::Terminal& terminal) {
   terminal.line();
-  terminal.line(terminal.styled(screen::Style::strong, head));
+  terminal.line(terminal.styled(terminal::Style::strong, head));
 }
 
-void print_set_aside(std::string_view head, const ByReason& all, screen::Terminal& terminal) {
+void print_set_aside(std::string_view head, const ByReason& all, terminal::Terminal& terminal) {
   if (!all.empty()) print_section(head, terminal);
   for (const auto& [why, names] : all) {
     terminal.labelled("  - ", fmt::format("{}: {}", fmt::join(names, ", "), why));
   }
 }
 
-void print_scenarios(const Offer& offer, screen::Terminal& terminal) {
+void print_scenarios(const Offer& offer, terminal::Terminal& terminal) {
   ByReason aside;
   print_section("Scenarios", terminal);
-  for (const sim::Scenario& one : offer.problem.scenarios) {
+  for (const simulator::Scenario& one : offer.problem.scenarios) {
     if (const std::string why = offer.why_not_played(one.name); !why.empty()) {
       aside[why].push_back(one.name);
       continue;
@@ -48,14 +48,14 @@ void print_scenarios(const Offer& offer, screen::Terminal& terminal) {
   print_set_aside("Not played", aside, terminal);
 }
 
-void print_properties(const Offer& offer, screen::Terminal& terminal) {
+void print_properties(const Offer& offer, terminal::Terminal& terminal) {
   ByReason aside;
   std::vector<std::string> judged;
-  for (const check::Property& property : offer.problem.properties) {
-    const check::PropertyText& one = property.text;
+  for (const properties::Property& property : offer.problem.properties) {
+    const properties::PropertyText& one = property.text;
     if (const std::string why(offer.why_not_judged(one.id)); !why.empty()) {
       aside[why].push_back(one.id);
-    } else if (one.kind == check::PropertyKind::always) {
+    } else if (one.kind == properties::PropertyKind::always) {
       judged.push_back(fmt::format("{} {}", one.id, one.name));
     }
   }
@@ -66,7 +66,7 @@ void print_properties(const Offer& offer, screen::Terminal& terminal) {
 
 Json offer_json(const Offer& offer) {
   Json scenarios = Json::array();
-  for (const sim::Scenario& one : offer.problem.scenarios) {
+  for (const simulator::Scenario& one : offer.problem.scenarios) {
     if (!offer.why_not_played(one.name).empty()) continue;
     scenarios.push_back({{"id", one.id},
                          {"name", one.name},
@@ -79,25 +79,25 @@ Json offer_json(const Offer& offer) {
 
 }  // namespace
 
-int list(const Offer& offer, bool json, screen::Terminal& terminal) {
+int list(const Offer& offer, bool json, terminal::Terminal& terminal) {
   if (json) {
     terminal.line(offer_json(offer).dump());
     return exit_fine;
   }
   const std::string_view name = offer.problem.name;
   terminal.paragraph(
-      terminal.styled(screen::Style::strong,
+      terminal.styled(terminal::Style::strong,
                       fmt::format("{}: what runs on {}", offer.problem.title, offer.text())));
   print_scenarios(offer, terminal);
   print_properties(offer, terminal);
   terminal.line();
-  story::print_command(
+  narration::print_command(
       "Run one: ",
       fmt::format("dsys {} demo {} {}", name, offer.problem.default_scenario, offer.words()),
       terminal);
-  story::print_command("The flaws that break here: ",
-                       fmt::format("dsys {} break {}", name, offer.words()), terminal);
+  narration::print_command("The flaws that break here: ",
+                           fmt::format("dsys {} break {}", name, offer.words()), terminal);
   return exit_fine;
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -9,13 +9,13 @@
 #include <cstddef>
 #include <string>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 constexpr std::size_t long_story = 24;  // lines
 constexpr std::size_t often = 3;
 constexpr std::size_t last_lines = 4;
 
-void Story::tell(const story::Beat& beat) {
+void Story::tell(const narration::Beat& beat) {
   if (beat.entry.kind == EventKind::fault) told_.clear();
   std::string shape = beat.entry.fields;
   std::erase_if(shape, is_digit);
@@ -26,7 +26,7 @@ void Story::tell(const story::Beat& beat) {
     return;
   }
   tell_held(held_ == 1 ? 1 : 0);
-  story::print_story({&beat, 1}, 1, lanes_, terminal_);
+  narration::print_story({&beat, 1}, 1, lanes_, terminal_);
   ++lines_;
 }
 
@@ -37,13 +37,13 @@ void Story::end() {
 // The last of them in words, the others as a number.
 void Story::tell_held(std::size_t lines) {
   if (held_ > lines) {
-    story::print_gap(fmt::format("{} more like these", held_ - lines), lanes_, terminal_);
+    narration::print_gap(fmt::format("{} more like these", held_ - lines), lanes_, terminal_);
   }
   for (std::size_t i = last_held_.size() - lines; i < last_held_.size(); ++i) {
-    story::print_story({&last_held_[i], 1}, 1, lanes_, terminal_);
+    narration::print_story({&last_held_[i], 1}, 1, lanes_, terminal_);
   }
   held_ = 0;
   last_held_.clear();
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

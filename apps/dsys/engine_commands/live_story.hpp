@@ -11,14 +11,14 @@
 #include <optional>
 #include <string>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 class Story {
  public:
-  Story(std::optional<story::Lanes>& lanes, screen::Terminal& terminal)
+  Story(std::optional<narration::Lanes>& lanes, terminal::Terminal& terminal)
       : lanes_(lanes), terminal_(terminal) {}
 
-  void tell(const story::Beat& beat);
+  void tell(const narration::Beat& beat);
 
   // Its last lines are told, whatever they repeat: a verdict may be about them.
   void end();
@@ -26,12 +26,12 @@ class Story {
  private:
   void tell_held(std::size_t lines);
 
-  std::optional<story::Lanes>& lanes_;
-  screen::Terminal& terminal_;
+  std::optional<narration::Lanes>& lanes_;
+  terminal::Terminal& terminal_;
   std::size_t lines_ = 0;
   std::map<std::string, std::size_t> told_;  // how often, without its numbers
   std::size_t held_ = 0;
-  std::deque<story::Beat> last_held_;
+  std::deque<narration::Beat> last_held_;
 };
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

@@ -15,12 +15,12 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::live {
+namespace dsys::engines {
 namespace {
 
 class Teller final : public Observer {
  public:
-  Teller(const Telling& telling, const std::string& scenario, screen::Terminal& terminal)
+  Teller(const Telling& telling, const std::string& scenario, terminal::Terminal& terminal)
       : telling_(telling), terminal_(terminal), story_(lanes_, terminal), bar_(scenario) {}
 
   void show_start(const System& system) {
@@ -31,21 +31,22 @@ class Teller final : public Observer {
     bar_.hide();
     telling_.print_head(opening);
     terminal_.line();
-    lanes_ = story::Lanes::begin(telling_.lanes, telling_.form, opening.outset.nodes, terminal_);
+    lanes_ =
+        narration::Lanes::begin(telling_.lanes, telling_.form, opening.outset.nodes, terminal_);
     terminal_.flush();
   }
 
   void observe(const Event& event) override {
     arrows_.see(event);
-    if (!trace::belongs_to(story::detail_of(telling_.form), event.kind)) return;
-    const story::Beat beat{trace::entry_of(event), arrows_.take(event)};
+    if (!trace::belongs_to(narration::detail_of(telling_.form), event.kind)) return;
+    const narration::Beat beat{trace::entry_of(event), arrows_.take(event)};
     bar_.hide();
-    if (telling_.form == story::TraceForm::story) {
+    if (telling_.form == narration::TraceForm::story) {
       story_.tell(beat);
     } else if (lanes_) {
       lanes_->print(beat);
     } else {
-      story::print_trace({&beat.entry, 1}, trace::Detail::all, terminal_);
+      narration::print_trace({&beat.entry, 1}, trace::Detail::all, terminal_);
     }
     terminal_.flush();
   }
@@ -59,22 +60,22 @@ class Teller final : public Observer {
   void end() {
     bar_.hide();
     story_.end();
-    if (telling_.form != story::TraceForm::none) terminal_.line();
+    if (telling_.form != narration::TraceForm::none) terminal_.line();
   }
 
  private:
   const Telling& telling_;
-  screen::Terminal& terminal_;
-  story::Arrows arrows_;
-  std::optional<story::Lanes> lanes_;
+  terminal::Terminal& terminal_;
+  narration::Arrows arrows_;
+  std::optional<narration::Lanes> lanes_;
   Story story_;
-  screen::ProgressBar bar_;
+  terminal::ProgressBar bar_;
 };
 
 }  // namespace
 
-check::RunResult tell_run(const Offer& offer, problem::RunRequest request, const Telling& telling,
-                          screen::Terminal& terminal) {
+properties::RunResult tell_run(const Offer& offer, problem::RunRequest request,
+                               const Telling& telling, terminal::Terminal& terminal) {
   const Duration length =
       request.options.length.value_or(find_scenario(offer.problem, request.scenario)->length);
   Teller teller(telling, request.scenario, terminal);
@@ -82,12 +83,12 @@ check::RunResult tell_run(const Offer& offer, problem::RunRequest request, const
   const Audience audience{.on_unready = [&] { teller.show_start(offer.system); },
                           .on_opening = [&](const Opening& opening) { teller.begin(opening); },
                           .on_time = [&](Time now) { teller.show_time(now, length); }};
-  check::RunResult result = run(offer, std::move(request), audience).result;
+  properties::RunResult result = run(offer, std::move(request), audience).result;
   teller.end();
   return result;
 }
 
-void print_who(const Opening& opening, screen::Terminal& terminal) {
+void print_who(const Opening& opening, terminal::Terminal& terminal) {
   if (opening.servers.empty()) return terminal.paragraph(opening.who);
   terminal.paragraph(
       fmt::format("{} A crash of {} is a kill -9.", opening.who, fmt::join(opening.servers, ", ")));
@@ -95,8 +96,8 @@ void print_who(const Opening& opening, screen::Terminal& terminal) {
 
 Json engine_json(const Offer& offer) {
   std::vector<std::string> not_judged;
-  for (const check::Property& property : offer.problem.properties) {
-    const check::PropertyText& one = property.text;
+  for (const properties::Property& property : offer.problem.properties) {
+    const properties::PropertyText& one = property.text;
     if (!offer.why_not_judged(one.id).empty()) not_judged.emplace_back(one.id);
   }
   std::vector<std::string> endpoints;
@@ -107,4 +108,4 @@ Json engine_json(const Offer& offer) {
           {"not_judged", not_judged}};
 }
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

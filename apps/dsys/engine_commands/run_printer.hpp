@@ -10,21 +10,21 @@
 
 #include <functional>
 
-namespace dsys::live {
+namespace dsys::engines {
 
 struct Telling {
-  story::TraceForm form = story::TraceForm::story;  // no JSON
-  story::LaneChoice lanes = story::LaneChoice::never;
+  narration::TraceForm form = narration::TraceForm::story;  // no JSON
+  narration::LaneChoice lanes = narration::LaneChoice::never;
   std::function<void(const Opening&)> print_head;
 };
 
-check::RunResult tell_run(const Offer& offer, problem::RunRequest request, const Telling& telling,
-                          screen::Terminal& terminal);
+properties::RunResult tell_run(const Offer& offer, problem::RunRequest request,
+                               const Telling& telling, terminal::Terminal& terminal);
 
 // Who is who, and what faults do to them.
-void print_who(const Opening& opening, screen::Terminal& terminal);
+void print_who(const Opening& opening, terminal::Terminal& terminal);
 
 // The "engine" member of the JSON output.
 Json engine_json(const Offer& offer);
 
-}  // namespace dsys::live
+}  // namespace dsys::engines

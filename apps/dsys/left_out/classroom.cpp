@@ -6,7 +6,7 @@ namespace dsys::grading {
 
 int grade_class(const problem::Problem& /*problem*/, const GradeOptions& /*options*/,
                 const ReportOptions& /*outputs*/, const ClassOptions& /*of_class*/,
-                screen::Terminal& /*terminal*/) {
+                terminal::Terminal& /*terminal*/) {
   cli::require_left_out("classroom");
 }
 

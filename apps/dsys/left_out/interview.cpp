@@ -18,7 +18,7 @@ int plan_command(std::span<const PlannedProblem> /*problems*/, const Words& /*wo
 }
 
 int write_cards(const std::vector<const problem::Problem*>& /*problems*/,
-                const std::string& /*file*/, screen::Terminal& /*terminal*/) {
+                const std::string& /*file*/, terminal::Terminal& /*terminal*/) {
   require_left_out("interview");
 }
 

@@ -31,7 +31,7 @@ void check_replaceable(const std::string& file) {
 }  // namespace
 
 int write_cards(const std::vector<const problem::Problem*>& problems, const std::string& file,
-                screen::Terminal& terminal) {
+                terminal::Terminal& terminal) {
   std::vector<interview::FlashCard> cards;
   for (const problem::Problem* const problem : problems) {
     const std::vector<interview::FlashCard> more = interview::cards_of(*problem);
@@ -48,7 +48,7 @@ int write_cards(const std::vector<const problem::Problem*>& problems, const std:
     return exit_fine;
   }
   check_replaceable(file);
-  screen::Terminal deck("--anki", file);
+  terminal::Terminal deck("--anki", file);
   deck.part(anki_text(cards));
   deck.finish();
   terminal.paragraph(fmt::format("Wrote {} to {}. In Anki: File, Import.",

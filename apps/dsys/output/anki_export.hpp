@@ -11,6 +11,6 @@ namespace dsys::cli {
 
 // The file "-" is standard output.
 int write_cards(const std::vector<const problem::Problem*>& problems, const std::string& file,
-                screen::Terminal& terminal);
+                terminal::Terminal& terminal);
 
 }  // namespace dsys::cli

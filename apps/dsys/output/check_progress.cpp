@@ -10,7 +10,7 @@
 
 namespace dsys::cli {
 
-CheckProgress::CheckProgress(std::vector<const sim::Scenario*> scenarios)
+CheckProgress::CheckProgress(std::vector<const simulator::Scenario*> scenarios)
     : scenarios_(std::move(scenarios)), weights_(scenarios_.size(), 1.0) {}
 
 bool CheckProgress::is_worth_weighing(const CheckOptions& options) const {
@@ -28,7 +28,7 @@ void CheckProgress::weigh(const problem::Problem& problem,
     request.options.seed = options.first_seed;
     request.options.finds_places = options.every_fault;  // each place is some runs more
     choice.play_in(request);
-    const check::RunResult result = problem.run(request).result;
+    const properties::RunResult result = problem.run(request).result;
     weights_[i] = static_cast<double>((1 + result.events) * (1 + result.places.size()));
   }
 }

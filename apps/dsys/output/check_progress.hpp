@@ -14,7 +14,7 @@ namespace dsys::cli {
 
 class CheckProgress {
  public:
-  explicit CheckProgress(std::vector<const sim::Scenario*> scenarios);
+  explicit CheckProgress(std::vector<const simulator::Scenario*> scenarios);
 
   // Whether somebody looks, and a run more of each scenario is little beside the check itself.
   bool is_worth_weighing(const CheckOptions& options) const;
@@ -30,10 +30,10 @@ class CheckProgress {
   void finish_scenario();
 
  private:
-  std::vector<const sim::Scenario*> scenarios_;
+  std::vector<const simulator::Scenario*> scenarios_;
   std::vector<double> weights_;
   std::size_t present_ = 0;
-  screen::ProgressBar bar_{""};
+  terminal::ProgressBar bar_{""};
 };
 
 }  // namespace dsys::cli

@@ -24,16 +24,16 @@ namespace dsys::cli {
 namespace {
 
 // A flaw that has no search of its own may break in one all the same, if not far from its opening.
-void find_search(const problem::Problem& problem, const check::Flaw& flaw, Setting& setting) {
+void find_search(const problem::Problem& problem, const properties::Flaw& flaw, Setting& setting) {
   constexpr std::uint64_t states_of_a_look = 20'000;
   const bool is_named = !setting.search.empty();
   if (!is_named) setting.search = flaw.exploration;
   const std::string wanted = setting.search;
-  for (const search::Exploration& one : problem.explorations) {
+  for (const model_checker::Exploration& one : problem.explorations) {
     if (!wanted.empty() && one.name != wanted) continue;
-    search::SearchLimits limits;
+    model_checker::SearchLimits limits;
     if (one.name != flaw.exploration) limits.states = states_of_a_look * (is_named ? 50 : 1);
-    problem::Path way = story::explored(problem, one, {.flaw = &flaw}, limits).path;
+    problem::Path way = narration::explored(problem, one, {.flaw = &flaw}, limits).path;
     if (!way.broken || way.steps.empty()) continue;
     setting.search = one.name;
     setting.shortest = std::move(way.steps);
@@ -51,10 +51,10 @@ void find_search(const problem::Problem& problem, const check::Flaw& flaw, Setti
       problem.name, name));
 }
 
-void allow_any_fault(search::Exploration& search) {
+void allow_any_fault(model_checker::Exploration& search) {
   constexpr unsigned most = 15;
   search.faults = {most, most, most, most, most};
-  for (search::TimerBound& one : search.timers) one = {one.type, most, true};
+  for (model_checker::TimerBound& one : search.timers) one = {one.type, most, true};
   search.depth = UINT32_MAX;
 }
 
@@ -79,14 +79,14 @@ Setting setting_of(const problem::Problem& problem, const PlayOptions& options) 
                   .search = options.search,
                   .implementation = problem::implementation_named(problem, options.implementation)};
   const std::vector<std::string_view> names =
-      names_of(problem.explorations, &search::Exploration::name);
+      names_of(problem.explorations, &model_checker::Exploration::name);
   if (!setting.search.empty() && find_exploration(problem, setting.search) == nullptr) {
     throw UsageError(fmt::format("{}: {} has no such search to play; {}", in_quotes(setting.search),
                                  problem.name, right_name(setting.search, names)));
   }
   std::string players = " --impl " + shell_quote(setting.implementation.word());
   if (!options.flaw.empty()) {
-    const check::Flaw& flaw = problem::flaw_named(problem, options.flaw);
+    const properties::Flaw& flaw = problem::flaw_named(problem, options.flaw);
     setting.implementation = {.flaw = &flaw};
     find_search(problem, flaw, setting);
     players = fmt::format(" --break {}", flaw.name());
@@ -96,7 +96,7 @@ Setting setting_of(const problem::Problem& problem, const PlayOptions& options) 
   if (setting.search.empty() && setting.implementation.flaw != nullptr)
     setting.search = setting.implementation.flaw->exploration;
   if (setting.search.empty()) setting.search = names[0];
-  for (search::Exploration& one : setting.problem.explorations) {
+  for (model_checker::Exploration& one : setting.problem.explorations) {
     one.symmetric.clear();
     if (options.any_fault) allow_any_fault(one);
   }
@@ -106,7 +106,7 @@ Setting setting_of(const problem::Problem& problem, const PlayOptions& options) 
 
 PlayTable::PlayTable(Setting setting)
     : setting_(std::move(setting)),
-      game_(setting_.problem, players_of(setting_), page::tab_name(setting_.implementation),
+      game_(setting_.problem, players_of(setting_), visualizer::tab_name(setting_.implementation),
             setting_.shortest) {}
 
 bool PlayTable::choose(const std::string& word) {
@@ -120,7 +120,7 @@ bool PlayTable::choose(const std::string& word) {
 
 std::vector<std::string> PlayTable::hear(const std::string& word) {
   if (word == "?") return game_.fears();
-  if (word == "s") return page::holdings_of(game_.film());
+  if (word == "s") return visualizer::holdings_of(game_.film());
   if (word == "h") return {game_.hint()};
   if (word == "q") {
     has_ended_ = true;
@@ -175,24 +175,24 @@ std::string PlayTable::command() const {
                      game_.chosen().empty() ? "" : " --choices ", fmt::join(game_.chosen(), ","));
 }
 
-page::Album PlayTable::album() const {
-  const check::Flaw* const flaw = setting_.implementation.flaw;
-  page::Sight sight{
+visualizer::Album PlayTable::album() const {
+  const properties::Flaw* const flaw = setting_.implementation.flaw;
+  visualizer::Sight sight{
       .title =
           fmt::format("{}: {}", setting_.problem.title, flaw != nullptr ? flaw->id : search().name),
       .about = fmt::format("{} The opening: {}. {}", task(), search().title, how_it_is_judged),
       .command = command(),
       .films = {game_.film()}};
   if (setting_.implementation.word() != "reference") {
-    sight.films = page::films_of_way(setting_.problem, players_of(setting_), game_.steps(),
-                                     page::tab_name(setting_.implementation));
+    sight.films = visualizer::films_of_way(setting_.problem, players_of(setting_), game_.steps(),
+                                           visualizer::tab_name(setting_.implementation));
   }
   if (const auto& mistake = game_.mistake()) {
-    page::Film& film = sight.films[0];
+    visualizer::Film& film = sight.films[0];
     film.frames[mistake->frame].is_told = film.frames[mistake->frame].matters = true;
     film.remarks.insert(film.remarks.begin(), *mistake);
   }
-  page::Album album{.title = fmt::format("dsys {} play", setting_.problem.name)};
+  visualizer::Album album{.title = fmt::format("dsys {} play", setting_.problem.name)};
   album.sights.push_back(std::move(sight));
   return album;
 }

@@ -27,7 +27,7 @@ struct PlayOptions {
   bool list = false;
   bool web = false;
   bool json = false;
-  page::Pictures pictures;
+  visualizer::Pictures pictures;
 };
 
 // Where a game is played, and by whom.
@@ -51,10 +51,10 @@ class PlayTable {
   explicit PlayTable(Setting setting);
 
   const Setting& setting() const { return setting_; }
-  const search::Exploration& search() const {
+  const model_checker::Exploration& search() const {
     return *find_exploration(setting_.problem, setting_.search);
   }
-  const page::Play& game() const { return game_; }
+  const visualizer::Play& game() const { return game_; }
   bool has_ended() const { return has_ended_; }
 
   // A number, u, s, ?, h or q. Gives what is answered; nothing if a move was made or taken back.
@@ -66,13 +66,13 @@ class PlayTable {
   std::string task() const;     // what the game is about
   std::string outcome() const;  // how it stands, in a sentence
   std::string command() const;  // that plays up to here again
-  page::Album album() const;
+  visualizer::Album album() const;
 
  private:
   bool choose(const std::string& word);
 
   Setting setting_;
-  page::Play game_;
+  visualizer::Play game_;
   bool has_ended_ = false;
 };
 

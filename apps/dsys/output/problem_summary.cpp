@@ -15,44 +15,45 @@ namespace {
 
 Json problem_json(const problem::Problem& problem) {
   Json scenarios = Json::array();
-  for (const sim::Scenario& one : problem.scenarios) {
+  for (const simulator::Scenario& one : problem.scenarios) {
     scenarios.push_back(
         {{"id", one.id}, {"name", one.name}, {"title", one.title}, {"nodes", one.nodes}});
   }
   Json properties = Json::array();
-  for (const check::Property& property : problem.properties) {
-    const check::PropertyText& one = property.text;
+  for (const properties::Property& property : problem.properties) {
+    const properties::PropertyText& one = property.text;
     properties.push_back({{"id", one.id},
                           {"name", one.name},
-                          {"kind", check::to_string(one.kind)},
+                          {"kind", properties::to_string(one.kind)},
                           {"sentence", one.sentence},
                           {"source", one.source}});
   }
-  return {{"problem", problem.name},      {"title", problem.title},
-          {"question", problem.question}, {"scenarios", scenarios},
-          {"properties", properties},     {"flaws", names_of(problem.flaws, &check::Flaw::id)}};
+  return {
+      {"problem", problem.name},      {"title", problem.title},
+      {"question", problem.question}, {"scenarios", scenarios},
+      {"properties", properties},     {"flaws", names_of(problem.flaws, &properties::Flaw::id)}};
 }
 
 }  // namespace
 
-int list_problem(const problem::Problem& problem, bool json, screen::Terminal& terminal) {
+int list_problem(const problem::Problem& problem, bool json, terminal::Terminal& terminal) {
   if (json) {
     terminal.line(problem_json(problem).dump());
     return exit_fine;
   }
   const auto head = [&](std::string_view text) {
     terminal.line();
-    terminal.line(terminal.styled(screen::Style::strong, text));
+    terminal.line(terminal.styled(terminal::Style::strong, text));
   };
-  terminal.line(terminal.styled(screen::Style::strong, problem.title));
+  terminal.line(terminal.styled(terminal::Style::strong, problem.title));
   terminal.paragraph(problem.question);
   head("Scenarios (dsys " + std::string(problem.name) + " demo --scenario NAME)");
-  for (const sim::Scenario& one : problem.scenarios) {
+  for (const simulator::Scenario& one : problem.scenarios) {
     terminal.labelled(fmt::format("  {:<9} {:<16} ", one.id, one.name), one.title);
   }
   head("Properties");
-  for (const check::Property& property : problem.properties) {
-    const check::PropertyText& one = property.text;
+  for (const properties::Property& property : problem.properties) {
+    const properties::PropertyText& one = property.text;
     terminal.labelled(fmt::format("  {:<8} ", one.id),
                       fmt::format("{}: {}", one.name, one.sentence));
   }
@@ -64,8 +65,8 @@ int list_problem(const problem::Problem& problem, bool json, screen::Terminal& t
     }
   }
   head(fmt::format("Flaws (dsys {} break NAME)", problem.name));
-  terminal.paragraph(fmt::format("{}", fmt::join(names_of(problem.flaws, &check::Flaw::id), ", ")),
-                     2);
+  terminal.paragraph(
+      fmt::format("{}", fmt::join(names_of(problem.flaws, &properties::Flaw::id), ", ")), 2);
   return exit_fine;
 }
 

@@ -7,6 +7,6 @@
 namespace dsys::cli {
 
 // Prints the problem's scenarios, properties, and flaws. Returns the exit status.
-int list_problem(const problem::Problem& problem, bool json, screen::Terminal& terminal);
+int list_problem(const problem::Problem& problem, bool json, terminal::Terminal& terminal);
 
 }  // namespace dsys::cli

@@ -24,36 +24,37 @@
 namespace dsys::cli {
 namespace {
 
-const search::Exploration& exploration_of(const problem::Problem& problem,
-                                          const search::SavedWay& way) {
+const model_checker::Exploration& exploration_of(const problem::Problem& problem,
+                                                 const model_checker::SavedWay& way) {
   if (way.problem != problem.name) {
     throw UsageError(fmt::format("is a path of {0}; replay it with `dsys {0} demo`", way.problem));
   }
-  if (const search::Exploration* const found = find_exploration(problem, way.exploration))
+  if (const model_checker::Exploration* const found = find_exploration(problem, way.exploration))
     return *found;
-  throw UsageError(fmt::format(
-      "{} has no exploration {}; {}", problem.name, in_quotes(way.exploration),
-      right_name(way.exploration, names_of(problem.explorations, &search::Exploration::name))));
+  throw UsageError(
+      fmt::format("{} has no exploration {}; {}", problem.name, in_quotes(way.exploration),
+                  right_name(way.exploration,
+                             names_of(problem.explorations, &model_checker::Exploration::name))));
 }
 
 problem::Path gone_by(const problem::ImplementationChoice& choice, const problem::Problem& problem,
-                      const search::SavedWay& way, problem::ExploreRequest request = {}) {
+                      const model_checker::SavedWay& way, problem::ExploreRequest request = {}) {
   request.exploration = way.exploration;
   request.opening = way.opening;
   choice.play_in(request);
   try {
     return problem.retrace(request, way.steps);
-  } catch (const bridge::BadValue& error) {
+  } catch (const node_protocol::BadValue& error) {
     throw UsageError(fmt::format("a step {}", error.what()));
   }
 }
 
 // Gives it the opening from which its steps lead farthest.
 void find_opening(const problem::Problem& problem, const problem::ImplementationChoice& choice,
-                  search::SavedWay& way) {
+                  model_checker::SavedWay& way) {
   way.opening = exploration_of(problem, way).opening_text();
-  for (const std::string_view former : search::former_openings_of(way)) {
-    search::SavedWay other = way;
+  for (const std::string_view former : model_checker::former_openings_of(way)) {
+    model_checker::SavedWay other = way;
     other.opening = former;
     const bool is_farther =
         gone_by(choice, problem, other).steps.size() > gone_by(choice, problem, way).steps.size();
@@ -63,11 +64,11 @@ void find_opening(const problem::Problem& problem, const problem::Implementation
 
 // Gives it the steps that today's nodes take in the same order. False if they break nothing there.
 bool renew_steps(const problem::Problem& problem, const problem::ImplementationChoice& flawed,
-                 search::SavedWay& way) {
+                 model_checker::SavedWay& way) {
   if (gone_by(flawed, problem, way).broken) return true;
   problem::Path alike = gone_by(flawed, problem, way, {.takes_alike = true});
   if (!alike.broken) return false;
-  screen::complain(fmt::format(
+  terminal::complain(fmt::format(
       "another dsys has saved this way of {}; today's nodes go it in {}, with their own values",
       counted(way.steps.size(), "step"), alike.steps.size()));
   way.steps = std::move(alike.steps);
@@ -77,7 +78,7 @@ bool renew_steps(const problem::Problem& problem, const problem::ImplementationC
 // A flaw or an alternative, if the file names one. The reference has no ways of its own, and a
 // program may have been mended since.
 std::optional<problem::ImplementationChoice> finder_of(const problem::Problem& problem,
-                                                       const search::SavedWay& way) {
+                                                       const model_checker::SavedWay& way) {
   if (problem::is_program(way.implementation) || way.implementation == "reference")
     return std::nullopt;
   try {
@@ -88,14 +89,14 @@ std::optional<problem::ImplementationChoice> finder_of(const problem::Problem& p
 }
 
 // Else a way that is out of date would pass for a flaw that is mended.
-[[noreturn]] void refuse_outdated(const search::SavedWay& way, std::string_view what) {
+[[noreturn]] void refuse_outdated(const model_checker::SavedWay& way, std::string_view what) {
   throw UsageError(
       fmt::format("another dsys has saved it, or it was changed: today {} {}; `dsys {} break` "
                   "shows how each flaw breaks now",
                   way.implementation, what, way.problem));
 }
 
-void refuse_if_stuck(const search::SavedWay& way, const problem::Path& path) {
+void refuse_if_stuck(const model_checker::SavedWay& way, const problem::Path& path) {
   if (path.broken) return;
   if (path.failure && path.entries.empty()) refuse_outdated(way, "cannot take its opening");
   if (path.impossible)
@@ -103,7 +104,7 @@ void refuse_if_stuck(const search::SavedWay& way, const problem::Path& path) {
 }
 
 struct Replayed {
-  search::Exploration exploration;  // with the opening of the file
+  model_checker::Exploration exploration;  // with the opening of the file
   std::string bounds;
   problem::ImplementationChoice implementation;
   problem::Path path;
@@ -111,8 +112,8 @@ struct Replayed {
 
 Replayed replayed_from(const std::string& file, const problem::Problem& problem,
                        const std::optional<problem::ImplementationChoice>& named) {
-  search::SavedWay way = search::read_way(file);
-  search::Exploration exploration = exploration_of(problem, way);
+  model_checker::SavedWay way = model_checker::read_way(file);
+  model_checker::Exploration exploration = exploration_of(problem, way);
   // A file of somebody else's must not be able to run a command.
   if (!named && problem::is_program(way.implementation)) {
     throw UsageError(
@@ -126,7 +127,7 @@ Replayed replayed_from(const std::string& file, const problem::Problem& problem,
   if (!way.opening) {
     find_opening(problem, finder.value_or(choice), way);
     const bool is_outdated =
-        finder && search::has_changed_nodes(way) && !renew_steps(problem, *finder, way);
+        finder && model_checker::has_changed_nodes(way) && !renew_steps(problem, *finder, way);
     if (is_outdated && is_own) refuse_outdated(way, "breaks nothing on this way");
   }
   std::string bounds = exploration.bounds_text();
@@ -156,20 +157,21 @@ Replayed replayed_as_asked(const problem::Problem& problem, const ReplayOptions&
 }
 
 void print_replayed(const problem::Problem& problem, const Replayed& replayed,
-                    screen::Terminal& terminal) {
+                    terminal::Terminal& terminal) {
   const problem::Path& path = replayed.path;
-  terminal.line(terminal.styled(
-      screen::Style::strong, fmt::format("{}: {}", problem.title, replayed.implementation.text())));
-  story::print_exploration(replayed.exploration, replayed.bounds, terminal);
+  terminal.line(
+      terminal.styled(terminal::Style::strong,
+                      fmt::format("{}: {}", problem.title, replayed.implementation.text())));
+  narration::print_exploration(replayed.exploration, replayed.bounds, terminal);
   terminal.line();
-  story::print_way(path, terminal);
+  narration::print_way(path, terminal);
   terminal.line();
-  story::print_end_of_way(path, terminal);
+  narration::print_end_of_way(path, terminal);
   if (path.failure) return;
   if (path.impossible) {
     terminal.paragraph(fmt::format("After {} the way ends: there is no such step as \"{}\".",
                                    counted(path.steps.size(), "step"),
-                                   story::words_of_step(*path.impossible)));
+                                   narration::words_of_step(*path.impossible)));
   } else if (!path.broken) {
     terminal.line(
         fmt::format("Nothing is broken after all {}.", counted(path.steps.size(), "step")));
@@ -178,12 +180,13 @@ void print_replayed(const problem::Problem& problem, const Replayed& replayed,
 
 }  // namespace
 
-page::Sight sight_of_replay(const problem::Problem& problem, const ReplayOptions& options) {
+visualizer::Sight sight_of_replay(const problem::Problem& problem, const ReplayOptions& options) {
   const Replayed replayed = replayed_as_asked(problem, options);
-  page::Sight sight = page::sight_of_way(problem, replayed.implementation,
-                                         {.exploration = std::string(replayed.exploration.name),
-                                          .opening = replayed.exploration.opening_text()},
-                                         replayed.path.steps);
+  visualizer::Sight sight =
+      visualizer::sight_of_way(problem, replayed.implementation,
+                               {.exploration = std::string(replayed.exploration.name),
+                                .opening = replayed.exploration.opening_text()},
+                               replayed.path.steps);
   sight.command =
       fmt::format("dsys {} demo --replay {} --impl {}", problem.name, shell_quote(options.file),
                   shell_quote(replayed.implementation.word()));
@@ -191,17 +194,18 @@ page::Sight sight_of_replay(const problem::Problem& problem, const ReplayOptions
 }
 
 int replay(const problem::Problem& problem, const ReplayOptions& options,
-           screen::Terminal& terminal) {
+           terminal::Terminal& terminal) {
   const Replayed replayed = replayed_as_asked(problem, options);
   const problem::Path& path = replayed.path;
   if (options.json) {
-    const Json document = {{"problem", problem.name},
-                           {"exploration", replayed.exploration.name},
-                           {"implementation", replayed.implementation.word()},
-                           {"steps_taken", path.steps.size()},
-                           {"failure", story::failure_json(path.failure)},
-                           {"violation", path.broken ? story::verdict_json(*path.broken) : Json()},
-                           {"trace", story::trace_json(path.entries)}};
+    const Json document = {
+        {"problem", problem.name},
+        {"exploration", replayed.exploration.name},
+        {"implementation", replayed.implementation.word()},
+        {"steps_taken", path.steps.size()},
+        {"failure", narration::failure_json(path.failure)},
+        {"violation", path.broken ? narration::verdict_json(*path.broken) : Json()},
+        {"trace", narration::trace_json(path.entries)}};
     terminal.line(document.dump());
   } else {
     print_replayed(problem, replayed, terminal);

@@ -17,8 +17,8 @@ struct ReplayOptions {
 
 // Throws UsageError that names the file, also if the flaw that it names cannot go its way.
 int replay(const problem::Problem& problem, const ReplayOptions& options,
-           screen::Terminal& terminal);
+           terminal::Terminal& terminal);
 
-page::Sight sight_of_replay(const problem::Problem& problem, const ReplayOptions& options);
+visualizer::Sight sight_of_replay(const problem::Problem& problem, const ReplayOptions& options);
 
 }  // namespace dsys::cli

@@ -128,12 +128,12 @@ std::vector<SharedMistake> mistakes_of(const GradedClass& all) {
 std::string student_column(const GradedClass& all, const std::string& name) {
   std::size_t width = std::string_view("student").size();
   for (const Student& one : all.roster.students) {
-    if (screen::columns_of(one.name) <= name_columns_max)
-      width = std::max(width, screen::columns_of(one.name));
+    if (terminal::columns_of(one.name) <= name_columns_max)
+      width = std::max(width, terminal::columns_of(one.name));
   }
   // A longer one has a line of its own.
-  if (screen::columns_of(name) > width) return name + '\n' + std::string(width, ' ');
-  return name + std::string(width - screen::columns_of(name), ' ');
+  if (terminal::columns_of(name) > width) return name + '\n' + std::string(width, ' ');
+  return name + std::string(width - terminal::columns_of(name), ' ');
 }
 
 std::string some_of(const std::vector<std::string>& names) {
@@ -148,7 +148,7 @@ std::vector<std::string_view> flaws_that_break(const problem::Problem& problem,
                                                std::string_view property) {
   constexpr std::size_t shown = 4;
   std::vector<std::string_view> names;
-  for (const check::Flaw& flaw : problem.flaws) {
+  for (const properties::Flaw& flaw : problem.flaws) {
     const bool fits = flaw.part.empty() && flaw.exposures.front().property == property;
     if (fits && names.size() < shown) names.push_back(flaw.name());
   }
@@ -157,9 +157,9 @@ std::vector<std::string_view> flaws_that_break(const problem::Problem& problem,
 
 // `along`: what the same students have lost too, most often by the same mistake.
 void print_mistake(const GradedClass& all, const SharedMistake& mistake,
-                   const std::vector<std::string>& along, screen::Terminal& terminal) {
+                   const std::vector<std::string>& along, terminal::Terminal& terminal) {
   terminal.labelled(
-      terminal.styled(screen::Style::bad,
+      terminal.styled(terminal::Style::bad,
                       fmt::format("  {} of {} ", mistake.students.size(), all.marks.size())),
       fmt::format("lost points in {}: {}", fmt::join(mistake.groups, ", "), mistake.cause));
   if (!mistake.guarantee.empty()) terminal.labelled("    Rule: ", mistake.guarantee);
@@ -171,7 +171,7 @@ void print_mistake(const GradedClass& all, const SharedMistake& mistake,
                     fmt::format("dsys {} break {}", all.problem->name, fmt::join(flaws, ", or ")));
 }
 
-void print_passes(const GradedClass& all, screen::Terminal& terminal) {
+void print_passes(const GradedClass& all, terminal::Terminal& terminal) {
   std::vector<unsigned> points;
   unsigned of = 0;
   for (const Mark& mark : all.marks) {
@@ -191,7 +191,7 @@ void print_passes(const GradedClass& all, screen::Terminal& terminal) {
   if (points.size() < all.marks.size()) {
     text += fmt::format(" No grade: {}.", all.marks.size() - points.size());
   }
-  terminal.line(terminal.styled(screen::Style::strong, text));
+  terminal.line(terminal.styled(terminal::Style::strong, text));
 }
 
 // --- For other tools ---
@@ -238,18 +238,18 @@ bool has_passed(const Mark& mark) {
   return mark.kind == Mark::Kind::graded && grade_in(mark)["passed"] == true;
 }
 
-void print_class_head(const GradedClass& all, screen::Terminal& terminal) {
+void print_class_head(const GradedClass& all, terminal::Terminal& terminal) {
   terminal.paragraph(terminal.styled(
-      screen::Style::strong,
+      terminal::Style::strong,
       fmt::format("{}: {}", all.problem->title, counted(all.roster.students.size(), "student"))));
   terminal.line(fmt::format("Sandbox: {}", sandbox_name(all.sandbox_kind)));
   if (!all.roster.left_out.empty()) terminal.labelled("Left out: ", some_of(all.roster.left_out));
   terminal.line();
-  terminal.line(terminal.styled(screen::Style::faint,
+  terminal.line(terminal.styled(terminal::Style::faint,
                                 student_column(all, "student") + "  points  stage  first loss"));
 }
 
-void print_student(const GradedClass& all, std::size_t student, screen::Terminal& terminal) {
+void print_student(const GradedClass& all, std::size_t student, terminal::Terminal& terminal) {
   const Mark& mark = all.marks[student];
   const Json grade = grade_in(mark);
   const auto number = [&](const char* name) { return grade.is_null() ? "-" : grade[name].dump(); };
@@ -260,22 +260,22 @@ void print_student(const GradedClass& all, std::size_t student, screen::Terminal
   }
   const std::string label =
       fmt::format("{}  {}  {:>5}", name,
-                  terminal.styled(has_passed(mark) ? screen::Style::good : screen::Style::bad,
+                  terminal.styled(has_passed(mark) ? terminal::Style::good : terminal::Style::bad,
                                   fmt::format("{:>6}", number("score"))),
                   all.has_stages ? number("stage_reached") : "-");
   const std::string loss = first_loss_of(mark);
   if (loss.empty()) return terminal.line(label);
-  const std::size_t room = std::max(terminal.width(), 60U) - screen::columns_of(label) - 2;
+  const std::size_t room = std::max(terminal.width(), 60U) - terminal::columns_of(label) - 2;
   terminal.line(fmt::format(
-      "{}  {}", label, screen::columns_of(loss) <= room ? loss : printable_line(loss, room - 3)));
+      "{}  {}", label, terminal::columns_of(loss) <= room ? loss : printable_line(loss, room - 3)));
 }
 
-void print_class_summary(const GradedClass& all, screen::Terminal& terminal) {
+void print_class_summary(const GradedClass& all, terminal::Terminal& terminal) {
   std::vector<SharedMistake> mistakes = mistakes_of(all);
   std::erase_if(mistakes, [](const SharedMistake& one) { return one.students.size() < 2; });
   if (!mistakes.empty()) {
     terminal.line();
-    terminal.line(terminal.styled(screen::Style::strong, "What many got wrong"));
+    terminal.line(terminal.styled(terminal::Style::strong, "What many got wrong"));
   }
   for (std::size_t told = 0; told < mistakes_told_max && !mistakes.empty(); ++told) {
     const SharedMistake first = mistakes.front();

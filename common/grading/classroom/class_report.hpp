@@ -45,9 +45,9 @@ std::string without_grade(const Mark& mark);
 bool has_passed(const Mark& mark);
 
 // The head, a line for each student as soon as it is known, and what many got wrong.
-void print_class_head(const GradedClass& all, screen::Terminal& terminal);
-void print_student(const GradedClass& all, std::size_t student, screen::Terminal& terminal);
-void print_class_summary(const GradedClass& all, screen::Terminal& terminal);
+void print_class_head(const GradedClass& all, terminal::Terminal& terminal);
+void print_student(const GradedClass& all, std::size_t student, terminal::Terminal& terminal);
+void print_class_summary(const GradedClass& all, terminal::Terminal& terminal);
 
 Json class_json(const GradedClass& all);
 std::string class_csv(const GradedClass& all);

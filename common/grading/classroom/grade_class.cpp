@@ -111,8 +111,8 @@ Mark grade_here(const ClassWork& work, const Student& student) {
   all.students_kit = below == "." ? "." : ("." / below).string();
   Mark mark{.kind = Mark::Kind::graded, .json = grade_json(all).dump()};
   if (!work.of_class.reports.empty()) {
-    mark.report =
-        screen::printed([&](screen::Terminal& into) { print_graded(all, options, program, into); });
+    mark.report = terminal::printed(
+        [&](terminal::Terminal& into) { print_graded(all, options, program, into); });
   }
   if (work.outputs.junit.empty() && work.outputs.gradescope.empty()) return mark;
   const std::vector<std::string> stories = group_stories(all);
@@ -184,7 +184,7 @@ class ClassRun {
   // Each student is told of in turn, once all before are.
   void run(const std::function<void(std::size_t student)>& tell) {
     const Interruptible interruptible;
-    screen::ProgressBar bar("grading");
+    terminal::ProgressBar bar("grading");
     for (std::size_t told = 0; told < is_done_.size();) {
       if (is_class_interrupted != 0) seats_.clear();
       if (is_done_[told] || seats_.empty()) {
@@ -226,7 +226,7 @@ class ClassRun {
                           .hidden = hidden_,
                           .worker_index = seat,
                           .worker_count = static_cast<unsigned>(seats_.size())};
-    sitting->child.emplace(screen::complain, [&](const WorkerProcess::Send& send) {
+    sitting->child.emplace(terminal::complain, [&](const WorkerProcess::Send& send) {
       const Mark mark = grade_student(work_, all_.roster.students[sitting->student], sandbox);
       send(without_folder(packed(mark), sandbox.folder / "kit"));
     });
@@ -269,7 +269,8 @@ SandboxKind chosen_sandbox(std::optional<SandboxKind> asked) {
   if (asked) return *asked;
   if (is_sandbox_available(SandboxKind::namespaces)) return SandboxKind::namespaces;
   if (is_sandbox_available(SandboxKind::landlock)) return SandboxKind::landlock;
-  screen::complain("this system has no sandbox: the programs can read and write all that you can");
+  terminal::complain(
+      "this system has no sandbox: the programs can read and write all that you can");
   return SandboxKind::none;
 }
 
@@ -288,9 +289,9 @@ std::set<files::path> prepare_files(const ClassWork& work, const Roster& roster)
         fmt::format("--gradescope {}: a class gets a file for each student; name a folder",
                     in_quotes(gradescope)));
   }
-  screen::check_files_differ({{"--csv", work.of_class.csv},
-                              {"--junit", work.outputs.junit},
-                              {"--gradescope", gradescope}});
+  terminal::check_files_differ({{"--csv", work.of_class.csv},
+                                {"--junit", work.outputs.junit},
+                                {"--gradescope", gradescope}});
   std::set<files::path> folders;
   const auto make = [&](std::string_view option, const std::string& folder) {
     if (folder.empty()) return;
@@ -304,9 +305,9 @@ std::set<files::path> prepare_files(const ClassWork& work, const Roster& roster)
   };
   make("--reports", work.of_class.reports);
   if (!is_file) make("--gradescope", gradescope);
-  if (is_file) (void)screen::Terminal("--gradescope", gradescope);
-  if (!work.of_class.csv.empty()) (void)screen::Terminal("--csv", work.of_class.csv);
-  if (!work.outputs.junit.empty()) (void)screen::Terminal("--junit", work.outputs.junit);
+  if (is_file) (void)terminal::Terminal("--gradescope", gradescope);
+  if (!work.of_class.csv.empty()) (void)terminal::Terminal("--csv", work.of_class.csv);
+  if (!work.outputs.junit.empty()) (void)terminal::Terminal("--junit", work.outputs.junit);
   return folders;
 }
 
@@ -315,7 +316,7 @@ void write_files_of(const ClassWork& work, const Student& student, const Mark& m
   const bool is_graded = mark.kind == Mark::Kind::graded;
   const std::string name = printable_line(student.name, 200);
   if (!work.of_class.reports.empty()) {
-    screen::write_report(
+    terminal::write_report(
         "--reports", fmt::format("{}/{}.txt", work.of_class.reports, name),
         is_graded ? mark.report.substr(0, mark.report.size() - 1) : without_grade(mark));
   }
@@ -328,24 +329,24 @@ void write_files_of(const ClassWork& work, const Student& student, const Mark& m
     if (files::is_regular_file(files::symlink_status(file, ignored))) files::remove(file, ignored);
     return;
   }
-  if (is_graded) return screen::write_report("--gradescope", file, mark.gradescope);
+  if (is_graded) return terminal::write_report("--gradescope", file, mark.gradescope);
   const Json ungraded = {{"score", 0},
                          {"output", without_grade(mark)},
                          {"output_format", "text"},
                          {"tests", Json::array()}};
-  screen::write_report("--gradescope", file, ungraded.dump());
+  terminal::write_report("--gradescope", file, ungraded.dump());
 }
 
 // A grading that is interrupted before its first grade leaves the files of an earlier one.
 void write_files(const ClassWork& work, const GradedClass& all) {
   const auto is_graded = [](const Mark& one) { return one.kind == Mark::Kind::graded; };
   if (is_class_interrupted != 0 && std::none_of(all.marks.begin(), all.marks.end(), is_graded)) {
-    return screen::complain("nobody was graded, so no file is written");
+    return terminal::complain("nobody was graded, so no file is written");
   }
   const std::string& csv = work.of_class.csv;
-  if (!csv.empty()) screen::write_report("--csv", csv, class_csv(all));
+  if (!csv.empty()) terminal::write_report("--csv", csv, class_csv(all));
   if (!work.outputs.junit.empty())
-    screen::write_report("--junit", work.outputs.junit, class_junit(all));
+    terminal::write_report("--junit", work.outputs.junit, class_junit(all));
   for (std::size_t i = 0; i < all.marks.size(); ++i) {
     write_files_of(work, all.roster.students[i], all.marks[i]);
   }
@@ -361,7 +362,7 @@ int status_of_class(const std::vector<Mark>& marks) {
 
 int grade_class(const problem::Problem& problem, const GradeOptions& options,
                 const ReportOptions& outputs, const ClassOptions& of_class,
-                screen::Terminal& terminal) {
+                terminal::Terminal& terminal) {
   check_what_is_graded(problem, options);
   const std::vector<std::string>& named = of_class.folders;
   const bool is_whole = named.size() == 1 && !of_class.is_submission && is_class_folder(named[0]);

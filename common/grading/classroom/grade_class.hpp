@@ -28,6 +28,6 @@ struct ClassOptions {
 // Prints the results, writes the requested files, and returns the exit status.
 int grade_class(const problem::Problem& problem, const GradeOptions& options,
                 const ReportOptions& outputs, const ClassOptions& of_class,
-                screen::Terminal& terminal);
+                terminal::Terminal& terminal);
 
 }  // namespace dsys::grading

@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
 
 // Also as 3.0, or as 3M, which is how Clojure prints a decimal of a database.
@@ -55,15 +55,14 @@ class CounterTallier final : public Tallier {
     add_amount(number < 0 ? subtracted_ : added_, number, line);
     has_invocations_ = has_invocations_ && line.type == LineType::invoke;
     converges_ = converges_ || line.is_final;
-    operations_.push_back({.number = number,
-                           .is_read = is_read,
-                           .invoked = static_cast<history::Moment>(line.record)});
+    operations_.push_back(
+        {.number = number, .is_read = is_read, .invoked = static_cast<Moment>(line.record)});
     return operations_.size() - 1;
   }
 
   void end(std::size_t ticket, const RecordRange& /*records*/, const HistoryLine& line) override {
-    history::CounterOperation& one = operations_[ticket];
-    one.completed = static_cast<history::Moment>(line.record);
+    CounterOperation& one = operations_[ticket];
+    one.completed = static_cast<Moment>(line.record);
     if (line.type == LineType::fail) one.number = 0;
     one.is_known = line.type == LineType::ok;
     if (!one.is_known || !one.is_read) return;
@@ -88,8 +87,8 @@ class CounterTallier final : public Tallier {
  private:
   Tally all_reads() const {
     Tally tally;
-    for (const history::CounterFault& fault : history::judge_counter(operations_)) {
-      const history::CounterOperation& read = operations_[fault.read];
+    for (const CounterFault& fault : judge_counter(operations_)) {
+      const CounterOperation& read = operations_[fault.read];
       tally.faults.push_back(
           {"wrong count",
            fmt::format("The read of {} gave {}; it was {} to {} then.", where(records_of(read)),
@@ -102,9 +101,9 @@ class CounterTallier final : public Tallier {
   Tally final_reads() {
     if (finals_.empty()) return {.lack = R"(no read with "final?" true has come back)"};
     Tally tally;
-    const std::vector<history::SumRange> sums = history::final_sums(operations_);
+    const std::vector<SumRange> sums = final_sums(operations_);
     for (const std::size_t place : finals_) {
-      const history::CounterOperation& read = operations_[place];
+      const CounterOperation& read = operations_[place];
       const auto sum = std::partition_point(
           sums.begin(), sums.end(), [&](const auto& one) { return one.most < read.number; });
       if (sum != sums.end() && sum->least <= read.number) continue;
@@ -124,7 +123,7 @@ class CounterTallier final : public Tallier {
     std::sort(finals_.begin(), finals_.end());
     std::size_t stale = 0;
     std::size_t ahead = 0;
-    for (const history::CounterFault& one : history::judge_counter(operations_)) {
+    for (const CounterFault& one : judge_counter(operations_)) {
       if (std::binary_search(finals_.begin(), finals_.end(), one.read)) continue;
       ++(subtracted_ == 0 && operations_[one.read].number > one.most ? ahead : stale);
     }
@@ -138,21 +137,21 @@ class CounterTallier final : public Tallier {
     }
   }
 
-  static std::string sums_text(const std::vector<history::SumRange>& sums) {
+  static std::string sums_text(const std::vector<SumRange>& sums) {
     constexpr std::size_t shown_max = 6;
     if (sums.size() > shown_max) {
       return fmt::format("sums from {} to {}, but not to that", sums.front().least,
                          sums.back().most);
     }
     std::string words;
-    for (const history::SumRange& one : sums) {
+    for (const SumRange& one : sums) {
       words += fmt::format("{}{}", words.empty() ? "" : ", or ", one.least);
       if (one.most > one.least) words += fmt::format(" to {}", one.most);
     }
     return words;
   }
 
-  std::vector<history::CounterOperation> operations_;
+  std::vector<CounterOperation> operations_;
   std::vector<std::size_t> finals_;  // reads that came back
   bool converges_ = model() != "counter";
   bool has_invocations_ = true;
@@ -247,4 +246,4 @@ std::unique_ptr<HistoryJudge> bank_judge(const JudgeSetting& setting) {
   });
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -11,7 +11,7 @@
 #include <map>
 #include <utility>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
 
 class TallyJudge final : public HistoryJudge {
@@ -149,4 +149,4 @@ std::unique_ptr<HistoryJudge> tally_judge(const JudgeSetting& setting, MakeTalli
   return std::make_unique<TallyJudge>(setting, std::move(make));
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

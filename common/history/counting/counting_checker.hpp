@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 // What no right object does.
 struct TallyFault {
@@ -78,4 +78,4 @@ std::unique_ptr<HistoryJudge> counter_judge(const JudgeSetting& setting);
 std::unique_ptr<HistoryJudge> bank_judge(const JudgeSetting& setting);
 std::unique_ptr<HistoryJudge> kafka_judge(const JudgeSetting& setting);
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -19,7 +19,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
 
 using Offset = std::int64_t;
@@ -131,7 +131,7 @@ std::size_t KafkaTallier::begin(const HistoryLine& line) {
   std::vector<Sent>& sends = open_[line.record];
   for (const Datum step : steps_of(line)) {
     if (step.size() != 3) continue;
-    const bool has_offset = line.type != LineType::invoke && history::is_pair(step[2]);
+    const bool has_offset = line.type != LineType::invoke && is_pair(step[2]);
     sends.push_back({key_of(step[1]), names().number_of(has_offset ? step[2][1] : step[2])});
     Message& message = logs_[sends.back().key].messages[sends.back().message];
     ++message.attempts;
@@ -143,7 +143,7 @@ std::size_t KafkaTallier::begin(const HistoryLine& line) {
 
 void KafkaTallier::end(std::size_t ticket, const RecordRange& records, const HistoryLine& line) {
   Client& client = clients_[line.process];
-  if (line.process == history::no_process || line.f == "crash") client = {};
+  if (line.process == no_process || line.f == "crash") client = {};
   if (line.f == "assign" || line.f == "subscribe") assign(client, line);
   if (!has_steps(line)) return;
   const std::vector<Sent> sends = std::move(open_.extract(ticket).mapped());
@@ -177,8 +177,7 @@ void KafkaTallier::take_steps(Client& client, const std::vector<Sent>& sends,
     const Sent sent = *next++;
     logs_[sent.key].messages[sent.message].acknowledged = records;
     const Datum answer = step[2];
-    const bool has_offset =
-        history::is_pair(answer) && names().number_of(answer[1]) == sent.message;
+    const bool has_offset = is_pair(answer) && names().number_of(answer[1]) == sent.message;
     if (!has_offset && names().number_of(answer) != sent.message) refuse_steps(line);
     if (!has_offset || answer[0].is_null()) continue;
     const auto offset = answer[0].whole_number();
@@ -199,7 +198,7 @@ void KafkaTallier::take_poll(Client& client, const Datum& logs, const RecordRang
     if (!entries.is_list() && !entries.is_null()) refuse_steps(line);
     Log& log = logs_[key];
     for (const Datum entry : entries) {
-      const auto offset = history::is_pair(entry) ? entry[0].whole_number() : std::nullopt;
+      const auto offset = is_pair(entry) ? entry[0].whole_number() : std::nullopt;
       if (!offset) refuse_steps(line);
       const Position here{*offset, records};
       const std::uint32_t message = names().number_of(entry[1]);
@@ -313,4 +312,4 @@ std::unique_ptr<HistoryJudge> kafka_judge(const JudgeSetting& setting) {
   return tally_judge<KafkaTallier>(setting);
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
 
 std::string stricter(std::string_view checker) {
@@ -320,4 +320,4 @@ std::unique_ptr<HistoryJudge> unique_judge(const JudgeSetting& setting) {
   return tally_judge<UniqueTallier>(setting);
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -1,6 +1,6 @@
 // A queue without an order.
-#include "common/history/counting/tallies.hpp"
 #include "common/history/counting/counting_checker.hpp"
+#include "common/history/counting/tallies.hpp"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
 
 class BagTallier final : public Tallier {
@@ -18,53 +18,53 @@ class BagTallier final : public Tallier {
   using Tallier::Tallier;
 
   std::size_t begin(const HistoryLine& line) override {
-    history::ObjectCall call{.action = history::Action::dequeue};
+    ObjectCall call{.action = Action::dequeue};
     if (line.f == "enqueue") {
       if (!line.has_value()) line.refuse(null_enqueued);
-      call = {history::Action::enqueue, history::Value{names().number_of(*line.value)}};
+      call = {Action::enqueue, Value{names().number_of(*line.value)}};
     }
-    operations_.push_back({.call = call, .invoked = static_cast<history::Moment>(line.record)});
+    operations_.push_back({.call = call, .invoked = static_cast<Moment>(line.record)});
     return operations_.size() - 1;
   }
 
   void end(std::size_t ticket, const RecordRange& records, const HistoryLine& line) override {
-    history::ObjectOperation& one = operations_[ticket];
-    one.completed = static_cast<history::Moment>(line.record);
+    ObjectOperation& one = operations_[ticket];
+    one.completed = static_cast<Moment>(line.record);
     if (line.type == LineType::fail) {
       failed_[name_of(one.call.value)] = records;
       one.invoked = 0;
     }
     if (line.type != LineType::ok) return;
-    one.answer = history::null_value;
+    one.answer = null_value;
     if (line.f == "enqueue") return;
     if (!line.value) line.refuse(R"("value" must be what it gave; null if that is nothing)");
-    one.answer = history::Value{names().number_of(*line.value)};
+    one.answer = Value{names().number_of(*line.value)};
   }
 
   Tally tally() override {
     std::erase_if(operations_, [](const auto& one) { return one.invoked == 0; });
     Tally tally;
-    for (const history::BagFault& one : history::judge_bag(operations_)) {
+    for (const BagFault& one : judge_bag(operations_)) {
       tally.faults.push_back(fault_of(one));
     }
     return tally;
   }
 
  private:
-  static std::uint32_t name_of(history::Value value) { return static_cast<std::uint32_t>(value); }
+  static std::uint32_t name_of(Value value) { return static_cast<std::uint32_t>(value); }
 
-  TallyFault fault_of(const history::BagFault& fault) {
+  TallyFault fault_of(const BagFault& fault) {
     const RecordRange records = records_of(operations_[fault.operation]);
     const std::uint32_t value = name_of(*operations_[fault.operation].answer);
     const std::string dequeue = "The dequeue of " + where(records);
     const std::string other = fault.other ? where(records_of(operations_[*fault.other])) : "";
-    if (fault.complaint == history::BagComplaint::never_put) {
+    if (fault.complaint == BagComplaint::never_put) {
       return {"unexpected",
               fmt::format("{} gave {}{}", dequeue, text(value),
                           unexpected(failed_[value], "enqueue", "had enqueued")),
               records.first};
     }
-    if (fault.complaint == history::BagComplaint::taken_again) {
+    if (fault.complaint == BagComplaint::taken_again) {
       return {"duplicated",
               fmt::format("{} gave {}, which the dequeue of {} had taken.", dequeue, text(value),
                           other),
@@ -79,8 +79,8 @@ class BagTallier final : public Tallier {
             records.first};
   }
 
-  std::vector<history::ObjectOperation> operations_;  // one that failed is invoked at 0
-  ByName<RecordRange> failed_;                        // enqueues
+  std::vector<ObjectOperation> operations_;  // one that failed is invoked at 0
+  ByName<RecordRange> failed_;               // enqueues
 };
 
 }  // namespace
@@ -89,4 +89,4 @@ std::unique_ptr<HistoryJudge> bag_judge(const JudgeSetting& setting) {
   return tally_judge<BagTallier>(setting);
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

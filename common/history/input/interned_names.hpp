@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 // Values and keys as small numbers; null is 0.
 class Names {
@@ -43,9 +43,7 @@ class Names {
   }
   std::uint32_t number_of(const Datum& datum) { return number_of(datum.text(room_)); }
   const std::string& text(std::uint32_t number) const { return texts_[number]; }
-  const std::string& text(history::Value value) const {
-    return text(static_cast<std::uint32_t>(value));
-  }
+  const std::string& text(Value value) const { return text(static_cast<std::uint32_t>(value)); }
 
   // By number; those of strings without their quotes. Valid until the next is added.
   std::vector<std::string_view> texts() const {
@@ -98,4 +96,4 @@ class ByName {
   std::vector<std::pair<std::uint32_t, Known>> all_;
 };
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

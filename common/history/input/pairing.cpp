@@ -8,13 +8,11 @@
 
 #include <utility>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
 
-using history::no_process;
-
 bool has_pair(const HistoryLine& line) {
-  return line.value && history::is_pair(*line.value);
+  return line.value && is_pair(*line.value);
 }
 
 // [KEY,SET], which a set of nothing but pairs cannot be.
@@ -39,7 +37,7 @@ void take_key_from_value(HistoryLine& line) {
 
 }  // namespace
 
-Pairing::Pairing(const JudgeSetting& setting, history::RecordReader& reader, HistoryJudge& judge,
+Pairing::Pairing(const JudgeSetting& setting, RecordReader& reader, HistoryJudge& judge,
                  HistoryDrawing* drawing)
     : model_(setting.model),
       options_(setting.options),
@@ -58,7 +56,7 @@ Pairing::Pairing(const JudgeSetting& setting, history::RecordReader& reader, His
 // A pair that is written or added may be a value like any other; the first read tells.
 Pairing::Pairs Pairing::look_at_pairs() {
   Pairs pairs = Pairs::values;
-  for (HistoryLine line; history::read_history_line(reader_, line);) {
+  for (HistoryLine line; read_history_line(reader_, line);) {
     if (is_bare_read(line)) continue;
     if (model_.reads_sets && line.type == LineType::ok && line.f == "read") {
       if (!has_key_and_set(line)) return Pairs::values;
@@ -110,7 +108,7 @@ bool Pairing::is_nemesis(const HistoryLine& line) const {
 }
 
 bool Pairing::take_next() {
-  if (!history::read_history_line(reader_, line_)) return false;
+  if (!read_history_line(reader_, line_)) return false;
   if (is_nemesis(line_)) {
     nemeses_.insert(line_.process);
     return true;
@@ -233,9 +231,9 @@ void Pairing::add_notes(HistoryCounts& counts) const {
   if (times_.first_unreadable() != 0) {
     note(fmt::format(
         "The time of {} is not understood, so that its order is not checked; a time is {}.",
-        origins_.text(times_.first_unreadable()), history::forms_of_time));
+        origins_.text(times_.first_unreadable()), forms_of_time));
   }
   if (reader_.is_in_list()) note("The list of the records is never closed: is the file cut off?");
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

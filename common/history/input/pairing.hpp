@@ -2,8 +2,8 @@
 // time, finds their keys, and leaves out what is no client's.
 #pragma once
 
-#include "common/history/input/times.hpp"
 #include "common/history/checker.hpp"
+#include "common/history/input/times.hpp"
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
@@ -14,12 +14,12 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 class Pairing {
  public:
   // `drawing` hears all that the judge does, if there is one.
-  Pairing(const JudgeSetting& setting, history::RecordReader& reader, HistoryJudge& judge,
+  Pairing(const JudgeSetting& setting, RecordReader& reader, HistoryJudge& judge,
           HistoryDrawing* drawing);
 
   // False at the end. Throws UsageError.
@@ -40,7 +40,7 @@ class Pairing {
     std::uint64_t record = 0;
     std::string_view f;
     std::string key;  // its text; empty if there is none
-    history::TimeCheck::Latest time;
+    TimeCheck::Latest time;
   };
 
   Pairs look_at_pairs();
@@ -56,13 +56,13 @@ class Pairing {
   const HistoryModel& model_;
   const HistoryOptions& options_;
   const Origins& origins_;
-  history::RecordReader& reader_;
+  RecordReader& reader_;
   HistoryJudge& judge_;
   HistoryDrawing* drawing_;
   Pairs pairs_ = Pairs::keys;
   HistoryLine line_;
   boost::unordered_flat_map<std::uint64_t, Asked> latest_;  // by process
-  history::TimeCheck times_;
+  TimeCheck times_;
   std::string key_room_;
   HistoryCounts counts_;
   std::uint64_t without_process_ = 0;
@@ -70,4 +70,4 @@ class Pairing {
   std::set<std::uint64_t> nemeses_;
 };
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

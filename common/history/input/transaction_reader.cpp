@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 void TransactionReader::begin(const HistoryLine& line) {
   const std::uint32_t database = line.key ? databases_.number_of(*line.key) : 0;
@@ -25,9 +25,9 @@ void TransactionReader::begin(const HistoryLine& line) {
 void TransactionReader::end(std::size_t transaction, const HistoryLine& line) {
   Noted& one = transactions_[transaction];
   one.records.last = line.record;
-  if (line.type == LineType::fail) one.outcome = history::TransactionOutcome::aborted;
+  if (line.type == LineType::fail) one.outcome = TransactionOutcome::aborted;
   if (line.type != LineType::ok) return;
-  one.outcome = history::TransactionOutcome::committed;
+  one.outcome = TransactionOutcome::committed;
   if (one.records.first == line.record) return;  // it has no invocation, and was read already
   read_micros(line, one.database);
   const auto asked = std::span(micros_).subspan(one.first_micro, one.micro_count);
@@ -45,7 +45,7 @@ void TransactionReader::end(std::size_t transaction, const HistoryLine& line) {
 
 std::uint32_t TransactionReader::session_of(std::uint64_t process, std::uint32_t database) {
   const auto next = static_cast<std::uint32_t>(processes_.size());
-  if (process != history::no_process) {
+  if (process != no_process) {
     const auto [found, is_new] = sessions_.try_emplace({process, database}, next);
     if (!is_new) return found->second;
   }
@@ -97,20 +97,20 @@ std::optional<TransactionReader::Micro> TransactionReader::micro_of(const Datum&
 // A record is at twice its number, which leaves room for an invocation that was not recorded. Where
 // real time counts, that is as early as it can be, and so proves nothing; elsewhere time only
 // guides the search, and the order of the file is the better guess.
-history::TransactionHistory TransactionReader::take_history(history::IsolationLevel level) {
+TransactionHistory TransactionReader::take_history(IsolationLevel level) {
   const std::vector<Micro> micros = std::move(micros_);
   const std::vector<std::uint32_t> all_values = std::move(values_);
-  history::TransactionHistory history;
-  std::vector<history::Position> idle_since(processes_.size(), 0);
-  std::vector<history::TransactionValue> values;
+  TransactionHistory history;
+  std::vector<Position> idle_since(processes_.size(), 0);
+  std::vector<TransactionValue> values;
   for (const Noted& one : transactions_) {
-    history::Transaction transaction{.process = one.session,
-                                     .outcome = one.outcome,
-                                     .invoked = 2 * one.records.first,
-                                     .completed = 2 * one.records.last};
+    Transaction transaction{.process = one.session,
+                            .outcome = one.outcome,
+                            .invoked = 2 * one.records.first,
+                            .completed = 2 * one.records.last};
     if (transaction.invoked == transaction.completed) {
       transaction.invoked =
-          history::has_real_time(level) ? idle_since[one.session] + 1 : transaction.completed - 1;
+          has_real_time(level) ? idle_since[one.session] + 1 : transaction.completed - 1;
     }
     idle_since[one.session] = transaction.completed;
     history.begin(transaction);
@@ -129,16 +129,14 @@ history::TransactionHistory TransactionReader::take_history(history::IsolationLe
   return history;
 }
 
-history::TransactionNames TransactionReader::names() const {
-  history::TransactionNames names;
-  names.key = [this](history::Key key) {
-    return std::string(Names::without_quotes(keys_.text(key)));
-  };
-  names.value = [this](history::TransactionValue value) {
+TransactionNames TransactionReader::names() const {
+  TransactionNames names;
+  names.key = [this](Key key) { return std::string(Names::without_quotes(keys_.text(key))); };
+  names.value = [this](TransactionValue value) {
     return value_names_.text(static_cast<std::uint32_t>(value));
   };
   names.process = [this](std::uint32_t one) { return origins_.process_text(processes_[one]); };
   return names;
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -1,9 +1,9 @@
 // Reads the records of transactions into the numbers that the checks of isolation take.
 #pragma once
 
-#include "common/history/isolation/anomalies.hpp"
 #include "common/history/checker.hpp"
 #include "common/history/input/interned_names.hpp"
+#include "common/history/isolation/anomalies.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -12,28 +12,26 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 class TransactionReader {
  public:
-  TransactionReader(history::TransactionModel model, const Origins& origins)
-      : is_list_(model == history::TransactionModel::list_append), origins_(origins) {}
+  TransactionReader(TransactionModel model, const Origins& origins)
+      : is_list_(model == TransactionModel::list_append), origins_(origins) {}
 
   void begin(const HistoryLine& line);
   void end(std::size_t transaction, const HistoryLine& line);
 
   // Once only: what the transactions did moves into it.
-  history::TransactionHistory take_history(history::IsolationLevel level);
+  TransactionHistory take_history(IsolationLevel level);
 
-  history::TransactionNames names() const;
-  RecordRange records(history::TransactionId id) const { return transactions_[id].records; }
-  std::uint64_t process(history::TransactionId id) const {
-    return processes_[transactions_[id].session];
-  }
+  TransactionNames names() const;
+  RecordRange records(TransactionId id) const { return transactions_[id].records; }
+  std::uint64_t process(TransactionId id) const { return processes_[transactions_[id].session]; }
 
  private:
   struct Micro {
-    history::Key key = 0;
+    Key key = 0;
     std::uint32_t count = 0;  // of its values: one if written; if read, the list or at most one
     std::uint64_t first = 0;  // of these, among all
     bool is_write = false;
@@ -44,7 +42,7 @@ class TransactionReader {
     std::uint32_t micro_count = 0;
     std::uint32_t database = 0;  // the "key" of its record: databases are independent
     std::uint32_t session = 0;   // a process in one database
-    history::TransactionOutcome outcome = history::TransactionOutcome::unknown;
+    TransactionOutcome outcome = TransactionOutcome::unknown;
   };
 
   std::uint32_t session_of(std::uint64_t process, std::uint32_t database);
@@ -65,4 +63,4 @@ class TransactionReader {
   std::vector<Micro> of_line_;
 };
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

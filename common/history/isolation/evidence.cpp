@@ -233,8 +233,7 @@ void Evidence::order_by_time(ExtraOrder time) {
                     .model = model_,
                     .order = time,
                     .key = versions_.key_of(component.front())};
-    for (const DependencyEdge& edge :
-         shortest_cycle(history::part_of(graph, component), kinds, effort)) {
+    for (const DependencyEdge& edge : shortest_cycle(part_of(graph, component), kinds, effort)) {
       const State state = component[edge.from];
       const bool has_value = !versions_.is_initial(state);
       finding.versions.push_back(has_value ? std::optional(versions_[state].value) : std::nullopt);

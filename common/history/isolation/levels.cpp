@@ -9,10 +9,10 @@
 #include <array>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
 
-using Level = history::IsolationLevel;
+using Level = IsolationLevel;
 
 struct OtherName {
   std::string_view name;
@@ -63,7 +63,7 @@ constexpr std::array<LevelBetween, 15> levels_between{
 }  // namespace
 
 std::string word_of(Level level) {
-  std::string word = history::name(level);
+  std::string word = name(level);
   std::replace(word.begin(), word.end(), ' ', '-');
   return word;
 }
@@ -90,4 +90,4 @@ NamedLevel level_named(std::string_view wanted) {
   refuse_choice("--level", wanted, {words.begin(), words.end()});
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

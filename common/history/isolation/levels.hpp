@@ -6,16 +6,16 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 struct NamedLevel {
-  history::IsolationLevel level = history::IsolationLevel::serializable;
+  IsolationLevel level = IsolationLevel::serializable;
   std::string note;  // what another name means here; empty for our own
 };
 
 // Throws UsageError.
 NamedLevel level_named(std::string_view wanted);
 
-std::string word_of(history::IsolationLevel level);  // "strict-serializable"
+std::string word_of(IsolationLevel level);  // "strict-serializable"
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -1,5 +1,5 @@
 // Histories of one object, or of one for each key: register, map, lock, mutex, semaphore, queue.
-// Reads their operations and has them judged by history::judge_object.
+// Reads their operations and has them judged by judge_object.
 #include "common/history/linearizability/objects.hpp"
 
 #include "common/core/error.hpp"
@@ -22,11 +22,8 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
-
-using history::Action;
-using history::Value;
 
 struct Word {
   std::string_view f;
@@ -54,10 +51,10 @@ const Word& operation_word(std::string_view f) {
   return *found;
 }
 
-history::ObjectModel object_of(std::string_view model) {
-  if (model == "queue") return history::ObjectModel::queue;
+ObjectModel object_of(std::string_view model) {
+  if (model == "queue") return ObjectModel::queue;
   const bool is_held = model == "lock" || model == "mutex" || model == "semaphore";
-  return is_held ? history::ObjectModel::permits : history::ObjectModel::single_register;
+  return is_held ? ObjectModel::permits : ObjectModel::single_register;
 }
 
 bool is_write(const Recorded& one) {
@@ -76,7 +73,7 @@ class ObjectJudge final : public HistoryJudge {
       }
       history_.permits =
           static_cast<std::uint32_t>(parse_whole("--initial", options_.initial, 1, 1'000'000));
-    } else if (history_.object != history::ObjectModel::single_register) {
+    } else if (history_.object != ObjectModel::single_register) {
       refuse_initial(setting);
     } else if (!options_.initial.empty()) {
       history_.at_first = initial_value(options_.initial);
@@ -87,7 +84,7 @@ class ObjectJudge final : public HistoryJudge {
     const Word& word = operation_word(line.f);
     const std::size_t number = begun_++;
     if (is_judged_) return;
-    const bool may_forget = history_.object == history::ObjectModel::single_register;
+    const bool may_forget = history_.object == ObjectModel::single_register;
     if (may_forget && history_.operations.size() >= forget_at_) forget(line);
     open_[number] = history_.operations.size();
     history_.operations.push_back(
@@ -117,9 +114,7 @@ class ObjectJudge final : public HistoryJudge {
  private:
   // --- Reading ---
 
-  static history::Moment moment_of(const HistoryLine& line) {
-    return static_cast<history::Moment>(line.record);
-  }
+  static Moment moment_of(const HistoryLine& line) { return static_cast<Moment>(line.record); }
 
   // The ok of a write tells the value that its invocation left open, unless the history shows that
   // its oks carry something else, such as an acknowledgement.
@@ -127,24 +122,24 @@ class ObjectJudge final : public HistoryJudge {
     Value& value = write.operation.call.value;
     if (ok.value->source() == history_.names.text(value)) return;
     const Value told{history_.names.number_of(*ok.value)};
-    if (value == history::null_value) {
+    if (value == null_value) {
       value = told;
       write.has_value_of_ok = true;
       if (first_filled_ == 0) first_filled_ = ok.record;
     } else if (value != told) {
       first_differing_ = ok.record;
       for (Recorded& one : history_.operations) {
-        if (one.has_value_of_ok) one.operation.call.value = history::null_value;
+        if (one.has_value_of_ok) one.operation.call.value = null_value;
       }
     }
   }
 
   // A long history of a register is judged while it comes in.
   void forget(const HistoryLine& line) {
-    history::Moment open_since = moment_of(line);
+    Moment open_since = moment_of(line);
     for (const auto& [number, place] : open_) {
       const Recorded& one = history_.operations[place];
-      if (is_write(one) && one.operation.call.value == history::null_value) {
+      if (is_write(one) && one.operation.call.value == null_value) {
         forget_at_ *= 2;  // somebody may have read already what only its ok will tell
         return;
       }
@@ -167,8 +162,8 @@ class ObjectJudge final : public HistoryJudge {
     return Value{history_.names.number_of(*value)};
   }
 
-  history::ObjectCall call_of(const HistoryLine& line, const Word& word) {
-    history::ObjectCall call{.action = word.action};
+  ObjectCall call_of(const HistoryLine& line, const Word& word) {
+    ObjectCall call{.action = word.action};
     const bool has_value = line.has_value();
     switch (word.action) {
       case Action::read:
@@ -204,8 +199,8 @@ class ObjectJudge final : public HistoryJudge {
 
   // To a mutex all processes are one.
   Value holder_of(const HistoryLine& line) {
-    if (history_.model == "mutex") return history::null_value;
-    if (line.process == history::no_process) {
+    if (history_.model == "mutex") return null_value;
+    if (line.process == no_process) {
       line.refuse(R"("process" is missing, which is the holder; --model mutex knows none)");
     }
     return Value{history_.names.number_of(history_.origins->process_text(line.process))};
@@ -223,18 +218,16 @@ class ObjectJudge final : public HistoryJudge {
   // --- Judging ---
 
   // Where one key takes too much, another may still show that the history is wrong.
-  history::ObjectVerdict judge_within_memory(history::ObjectModel object,
-                                             std::span<const history::ObjectOperation> operations,
-                                             const history::ObjectStart& start) const {
+  ObjectVerdict judge_within_memory(ObjectModel object, std::span<const ObjectOperation> operations,
+                                    const ObjectStart& start) const {
     try {
-      return history::judge_object(object, operations, start,
-                                   {.memory = options_.search_memory << 20U});
+      return judge_object(object, operations, start, {.memory = options_.search_memory << 20U});
     } catch (const std::bad_alloc&) {
-      return {.outcome = history::Outcome::undecided};
+      return {.outcome = Outcome::undecided};
     }
   }
 
-  const KeyVerdict* first_with(history::Outcome outcome) const {
+  const KeyVerdict* first_with(Outcome outcome) const {
     const auto found = std::find_if(verdicts_.begin(), verdicts_.end(), [&](const KeyVerdict& one) {
       return one.found.outcome == outcome;
     });
@@ -243,22 +236,20 @@ class ObjectJudge final : public HistoryJudge {
 
   std::vector<KeyVerdict> judge_keys() const {
     const std::vector<std::string_view> texts = history_.names.texts();
-    history::ObjectStart start{.permits = history_.permits, .texts = texts};
+    ObjectStart start{.permits = history_.permits, .texts = texts};
     std::vector<KeyVerdict> verdicts;
     for (const auto& [key, places] : places_of_keys(history_)) {
-      const std::vector<history::ObjectOperation> operations = operations_at(history_, places);
+      const std::vector<ObjectOperation> operations = operations_at(history_, places);
       const bool grows = std::any_of(operations.begin(), operations.end(), [](const auto& one) {
         return one.call.action == Action::append;
       });
       start.value = history_.at_first_of(key);
-      history::ObjectVerdict found;
+      ObjectVerdict found;
       // What is left of a long history has no order to show, unless something is wrong.
-      const auto settlement = history_.forgotten_before == 0
-                                  ? std::nullopt
-                                  : history::settle(operations, start.value, 0);
+      const auto settlement =
+          history_.forgotten_before == 0 ? std::nullopt : settle(operations, start.value, 0);
       if (!settlement || !settlement->is_linearizable) {
-        found = judge_within_memory(grows ? history::ObjectModel::text : history_.object,
-                                    operations, start);
+        found = judge_within_memory(grows ? ObjectModel::text : history_.object, operations, start);
       }
       verdicts.push_back({.key = key, .operations = places, .found = std::move(found)});
     }
@@ -303,7 +294,7 @@ void ObjectJudge::add_write_note(std::vector<std::string>& notes) const {
 // Many stores give an empty value for what was never written.
 void ObjectJudge::add_initial_note(const KeyVerdict& bad, std::vector<std::string>& notes) const {
   const auto& unplaced = history_.operations[bad.operations[*bad.found.unplaced]].operation;
-  const bool is_unwritten = bad.found.state.empty() || bad.found.state[0] == history::null_value;
+  const bool is_unwritten = bad.found.state.empty() || bad.found.state[0] == null_value;
   if (!options_.initial.empty() || unplaced.call.action != Action::read || !is_unwritten) return;
   const std::string& found = history_.names.text(*unplaced.answer);
   constexpr std::array<std::string_view, 5> empty_values{R"("")", "0", "false", "[]", "{}"};
@@ -315,8 +306,8 @@ void ObjectJudge::add_initial_note(const KeyVerdict& bad, std::vector<std::strin
 void ObjectJudge::decide(std::vector<std::string>& notes) {
   add_write_note(notes);
   verdicts_ = judge_keys();
-  const KeyVerdict* const bad = first_with(history::Outcome::not_linearizable);
-  const KeyVerdict* const open = first_with(history::Outcome::undecided);
+  const KeyVerdict* const bad = first_with(Outcome::not_linearizable);
+  const KeyVerdict* const open = first_with(Outcome::undecided);
   if (bad == nullptr && open != nullptr) {
     throw UsageError(
         fmt::format("history check: {} has too many possible orders to decide: {}, or a history "
@@ -327,7 +318,7 @@ void ObjectJudge::decide(std::vector<std::string>& notes) {
   if (bad == nullptr || !bad->found.unplaced) return;
   add_initial_note(*bad, notes);
   const auto& unplaced = history_.operations[bad->operations[*bad->found.unplaced]].operation;
-  if (unplaced.call.action == Action::read && unplaced.answer == history::null_value) {
+  if (unplaced.call.action == Action::read && unplaced.answer == null_value) {
     notes.emplace_back(
         "Here dsys is stricter than Knossos, which passes over a read that gives nil; "
         "--ignore-nil-reads does so too.");
@@ -343,7 +334,7 @@ void ObjectJudge::decide(std::vector<std::string>& notes) {
 HistoryReport ObjectJudge::report(const HistoryCounts& counts, Terminal& terminal) const {
   (options_.json ? print_object_verdicts_json : print_object_verdicts)(history_, verdicts_, counts,
                                                                        terminal);
-  const bool is_good = first_with(history::Outcome::not_linearizable) == nullptr;
+  const bool is_good = first_with(Outcome::not_linearizable) == nullptr;
   return {.status = is_good ? exit_fine : exit_violation, .marks = marks_of(history_, verdicts_)};
 }
 
@@ -353,4 +344,4 @@ std::unique_ptr<HistoryJudge> object_judge(const JudgeSetting& setting) {
   return std::make_unique<ObjectJudge>(setting);
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -1,6 +1,6 @@
 // Long histories of registers: what is settled is left out while more comes in.
-#include "common/history/linearizability/settled.hpp"
 #include "common/history/linearizability/objects.hpp"
+#include "common/history/linearizability/settled.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -10,16 +10,14 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
-
-using history::Value;
 
 // Marks what is settled of one key. False if no order explains it.
 bool mark_settled(ObjectHistory& history, std::uint32_t key, const Places& places,
-                  history::Moment open_since, std::vector<bool>& is_settled) {
+                  Moment open_since, std::vector<bool>& is_settled) {
   const auto settlement =
-      history::settle(operations_at(history, places), history.at_first_of(key), open_since);
+      settle(operations_at(history, places), history.at_first_of(key), open_since);
   if (!settlement) return true;  // all of it is needed
   if (!settlement->is_linearizable) return false;
   for (std::size_t i = 0; i < places.size(); ++i) is_settled[places[i]] = settlement->is_settled[i];
@@ -41,7 +39,7 @@ void rename(ObjectHistory& history) {
   for (const std::uint32_t key : history.past_start) past_start.insert(renamed_key(key));
   history.past_start = std::move(past_start);
   for (Recorded& one : history.operations) {
-    history::ObjectOperation& operation = one.operation;
+    ObjectOperation& operation = one.operation;
     one.key = renamed_key(one.key);
     operation.call.value = renamed(operation.call.value);
     operation.call.expected = renamed(operation.call.expected);
@@ -60,15 +58,14 @@ std::map<std::uint32_t, Places> places_of_keys(const ObjectHistory& history) {
   return keys;
 }
 
-std::vector<history::ObjectOperation> operations_at(const ObjectHistory& history,
-                                                    const Places& places) {
-  std::vector<history::ObjectOperation> operations;
+std::vector<ObjectOperation> operations_at(const ObjectHistory& history, const Places& places) {
+  std::vector<ObjectOperation> operations;
   operations.reserve(places.size());
   for (const std::size_t place : places) operations.push_back(history.operations[place].operation);
   return operations;
 }
 
-std::optional<Places> forget_settled(ObjectHistory& history, history::Moment open_since) {
+std::optional<Places> forget_settled(ObjectHistory& history, Moment open_since) {
   std::vector<bool> is_settled(history.operations.size(), true);  // what failed is in no key
   for (const auto& [key, places] : places_of_keys(history)) {
     for (const std::size_t place : places) is_settled[place] = false;
@@ -87,4 +84,4 @@ std::optional<Places> forget_settled(ObjectHistory& history, history::Moment ope
   return new_places;
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -18,26 +18,23 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
-
-using history::IsolationLevel;
-using history::TransactionId;
 
 constexpr std::size_t findings_shown_max = 5;
 
-std::set<TransactionId> concerned(const history::Finding& finding) {
+std::set<TransactionId> concerned(const Finding& finding) {
   std::set<TransactionId> all(finding.transactions.begin(), finding.transactions.end());
-  for (const history::Dependency& edge : finding.cycle) all.insert({edge.from, edge.to});
+  for (const Dependency& edge : finding.cycle) all.insert({edge.from, edge.to});
   return all;
 }
 
 // Also those that only its deductions speak of.
-std::set<TransactionId> mentioned(const history::Finding& finding) {
+std::set<TransactionId> mentioned(const Finding& finding) {
   std::set<TransactionId> all = concerned(finding);
-  for (const history::Deduction& one : finding.deductions) {
+  for (const Deduction& one : finding.deductions) {
     all.insert({one.order.from, one.order.to});
-    for (const history::Dependency& edge : one.other_way_round) all.insert(edge.from);
+    for (const Dependency& edge : one.other_way_round) all.insert(edge.from);
   }
   return all;
 }
@@ -54,8 +51,7 @@ class TransactionJudge final : public HistoryJudge {
       : setting_(setting),
         is_list_(setting.model.name == "list-append"),
         asked_(level_asked(setting)),
-        reader_(is_list_ ? history::TransactionModel::list_append
-                         : history::TransactionModel::rw_register,
+        reader_(is_list_ ? TransactionModel::list_append : TransactionModel::rw_register,
                 setting.origins) {
     refuse_initial(setting);
   }
@@ -68,9 +64,9 @@ class TransactionJudge final : public HistoryJudge {
   HistoryReport report(const HistoryCounts& counts, Terminal& terminal) const override;
 
  private:
-  std::vector<std::string> reasons_of(const history::Finding& finding) const;
-  void print_finding(const history::Finding& finding, Terminal& terminal) const;
-  Json json_of(const history::Finding& finding) const;
+  std::vector<std::string> reasons_of(const Finding& finding) const;
+  void print_finding(const Finding& finding, Terminal& terminal) const;
+  Json json_of(const Finding& finding) const;
   std::string json_text(const HistoryCounts& counts) const;
   HistoryMarks marks_of(std::string headline) const;
 
@@ -78,21 +74,21 @@ class TransactionJudge final : public HistoryJudge {
   bool is_list_;
   NamedLevel asked_;
   TransactionReader reader_;
-  history::IsolationVerdict found_;
+  IsolationVerdict found_;
 };
 
 void TransactionJudge::decide(std::vector<std::string>& notes) {
-  found_ = (is_list_ ? history::check_list_append : history::check_rw_register)(
-      reader_.take_history(asked_.level), asked_.level);
+  found_ = (is_list_ ? check_list_append : check_rw_register)(reader_.take_history(asked_.level),
+                                                              asked_.level);
   if (!asked_.note.empty()) notes.push_back(asked_.note);
   const auto has_finding = [this](auto is_meant) {
     return std::any_of(found_.findings.begin(), found_.findings.end(), is_meant);
   };
-  if (has_finding([](const auto& one) { return one.anomaly == history::Anomaly::g2; })) {
+  if (has_finding([](const auto& one) { return one.anomaly == Anomaly::g2; })) {
     notes.emplace_back("Every read is of a key, so that G2 is what Elle calls G2-item.");
   }
   if (has_finding([](const auto& one) {
-        return !one.deductions.empty() || one.anomaly == history::Anomaly::no_order;
+        return !one.deductions.empty() || one.anomaly == Anomaly::no_order;
       })) {
     notes.emplace_back(
         "Here dsys may be stricter than Elle: it also tries the orders of writes that nobody "
@@ -106,43 +102,43 @@ void TransactionJudge::decide(std::vector<std::string>& notes) {
 }
 
 // The edges of its cycle come first.
-std::vector<std::string> TransactionJudge::reasons_of(const history::Finding& finding) const {
-  const history::TransactionNames names = reader_.names();
-  std::vector<std::string> reasons = history::describe(finding, names);
-  for (const history::Deduction& one : finding.deductions) {
-    reasons.push_back(history::describe(one, finding.model, names));
+std::vector<std::string> TransactionJudge::reasons_of(const Finding& finding) const {
+  const TransactionNames names = reader_.names();
+  std::vector<std::string> reasons = describe(finding, names);
+  for (const Deduction& one : finding.deductions) {
+    reasons.push_back(describe(one, finding.model, names));
   }
   return reasons;
 }
 
-void TransactionJudge::print_finding(const history::Finding& finding, Terminal& terminal) const {
-  const auto level = history::rules_out(finding);
+void TransactionJudge::print_finding(const Finding& finding, Terminal& terminal) const {
+  const auto level = rules_out(finding);
   terminal.line();
-  terminal.line(terminal.styled(Style::strong, history::name(finding)) +
-                (level ? fmt::format(": no {}", history::name(*level)) : std::string()));
+  terminal.line(terminal.styled(Style::strong, name(finding)) +
+                (level ? fmt::format(": no {}", name(*level)) : std::string()));
   const std::vector<std::string> reasons = reasons_of(finding);
   for (std::size_t i = 0; i < reasons.size(); ++i) {
     const bool is_deduction = i + finding.deductions.size() >= reasons.size();
     is_deduction ? terminal.labelled("  - ", reasons[i]) : terminal.paragraph(reasons[i], 2);
   }
-  if (finding.anomaly == history::Anomaly::g1a) {
+  if (finding.anomaly == Anomaly::g1a) {
     terminal.paragraph(
         "(What may have happened, such as all that timed out, must end as info, not as fail.)", 2);
   }
   for (const TransactionId id : mentioned(finding)) {
     std::string origin =
         fmt::format("    T{} is {}", id + 1, setting_.origins.text(reader_.records(id)));
-    if (reader_.process(id) != history::no_process) {
+    if (reader_.process(id) != no_process) {
       origin += ", process " + setting_.origins.process_text(reader_.process(id));
     }
     terminal.line(terminal.styled(Style::faint, origin));
   }
 }
 
-Json TransactionJudge::json_of(const history::Finding& finding) const {
-  const auto level = history::rules_out(finding);
-  Json json = {{"anomaly", history::name(finding)}, {"reasons", reasons_of(finding)}};
-  json["rules_out"] = level ? Json(history::name(*level)) : Json();
+Json TransactionJudge::json_of(const Finding& finding) const {
+  const auto level = rules_out(finding);
+  Json json = {{"anomaly", name(finding)}, {"reasons", reasons_of(finding)}};
+  json["rules_out"] = level ? Json(name(*level)) : Json();
   json["transactions"] = Json::array();
   for (const TransactionId id : mentioned(finding)) {
     Json one = {{"name", fmt::format("T{}", id + 1)}};
@@ -158,7 +154,7 @@ std::string TransactionJudge::json_text(const HistoryCounts& counts) const {
                    {"level", word_of(asked_.level)},
                    {"violated", found_.is_ruled_out(asked_.level)},
                    {"decided", found_.is_decided},
-                   {"weakest_violated", weakest ? Json(history::name(*weakest)) : Json()}};
+                   {"weakest_violated", weakest ? Json(name(*weakest)) : Json()}};
   add_counts(document, "transactions", counts);
   document["dependencies"] = found_.dependencies;
   return with_list(document, "findings", found_.findings.size(),
@@ -169,13 +165,13 @@ std::string TransactionJudge::json_text(const HistoryCounts& counts) const {
 HistoryMarks TransactionJudge::marks_of(std::string headline) const {
   HistoryMarks marks{.headline = std::move(headline)};
   if (found_.findings.empty()) return marks;
-  const history::Finding& worst = found_.findings.front();
+  const Finding& worst = found_.findings.front();
   const auto record = [&](TransactionId id) { return reader_.records(id).first; };
   for (const TransactionId id : concerned(worst)) marks.wrong.push_back(record(id));
-  marks.reasons.push_back(history::name(worst));
+  marks.reasons.push_back(name(worst));
   const std::vector<std::string> reasons = reasons_of(worst);
   auto reason = reasons.begin();
-  for (const history::Dependency& edge : worst.cycle) {
+  for (const Dependency& edge : worst.cycle) {
     marks.cycle.push_back({record(edge.from), record(edge.to), *reason++});
   }
   marks.reasons.insert(marks.reasons.end(), reason, reasons.end());
@@ -187,7 +183,7 @@ HistoryReport TransactionJudge::report(const HistoryCounts& counts, Terminal& te
       found_.is_ruled_out(asked_.level) ? std::tuple(exit_violation, Style::bad, "NOT")
       : found_.is_decided               ? std::tuple(exit_fine, Style::good, "Nothing rules out")
                                         : std::tuple(exit_usage, Style::strong, "Not decided:");
-  const std::string headline = fmt::format("{} {}", words, history::name(asked_.level));
+  const std::string headline = fmt::format("{} {}", words, name(asked_.level));
   HistoryReport report{.status = status, .marks = marks_of(headline)};
   if (setting_.options.json) {
     terminal.line(json_text(counts));
@@ -214,4 +210,4 @@ std::unique_ptr<HistoryJudge> transaction_judge(const JudgeSetting& setting) {
   return std::make_unique<TransactionJudge>(setting);
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

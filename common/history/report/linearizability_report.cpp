@@ -15,11 +15,8 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
-
-using history::Action;
-using history::Value;
 
 // What JSON has no value for, such as a keyword of EDN, is a string.
 Json json_value(const std::string& text) {
@@ -27,7 +24,7 @@ Json json_value(const std::string& text) {
 }
 
 // At the moment `end`, which the reader of the report stands at.
-std::string outcome_text(const Recorded& one, history::Moment end) {
+std::string outcome_text(const Recorded& one, Moment end) {
   if (!one.operation.answer) return "outcome unknown";
   return one.operation.completed > end ? "still running" : "";
 }
@@ -39,9 +36,8 @@ bool gives(const Recorded& one, Value value) {
   return is_giver && one.operation.call.value == value;
 }
 
-history::Witness witness_of(const Recorded& one, Value needed) {
-  using history::Bearing;
-  const history::ObjectOperation& operation = one.operation;
+Witness witness_of(const Recorded& one, Value needed) {
+  const ObjectOperation& operation = one.operation;
   const Bearing other = operation.call.action == Action::read ? Bearing::none : Bearing::differs;
   return {gives(one, needed) ? Bearing::gives : other, operation.invoked,
           operation.answer ? std::optional(operation.completed) : std::nullopt};
@@ -65,7 +61,7 @@ class Teller {
   using Many = std::vector<const Recorded*>;
 
   std::string where(const Recorded& one) const { return origins_.text(records_of(one.operation)); }
-  std::string when(history::Moment moment) const {
+  std::string when(Moment moment) const {
     return origins_.text(static_cast<std::uint64_t>(moment));
   }
   std::string who(const Recorded& one) const { return origins_.process_text(one.process); }
@@ -83,7 +79,7 @@ class Teller {
   std::string call_text(const Recorded& one) const;
   std::string holders_text(const std::vector<Value>& holders) const;
   std::string state_text(const std::vector<Value>& state) const;
-  void print_row(const Recorded& one, history::Moment end, Terminal& terminal) const;
+  void print_row(const Recorded& one, Moment end, Terminal& terminal) const;
 
   const Recorded* failed_giver(const KeyVerdict& verdict, Value value) const;
   Many before(const KeyVerdict& verdict, const Recorded& unplaced) const;
@@ -109,13 +105,13 @@ std::string Teller::about(const KeyVerdict& verdict) const {
 }
 
 std::string Teller::object_text() const {
-  if (history_.object == history::ObjectModel::permits) return std::string(history_.model);
-  if (history_.object == history::ObjectModel::queue) return "queue";
+  if (history_.object == ObjectModel::permits) return std::string(history_.model);
+  if (history_.object == ObjectModel::queue) return "queue";
   return history_.model == "kv" ? "key" : "register";
 }
 
 std::string Teller::call_text(const Recorded& one) const {
-  const history::ObjectCall& call = one.operation.call;
+  const ObjectCall& call = one.operation.call;
   const std::string value = text(call.value);
   const std::string answer = one.operation.answer ? " -> " + text(*one.operation.answer) : "";
   switch (call.action) {
@@ -153,10 +149,9 @@ std::string Teller::holders_text(const std::vector<Value>& holders) const {
 
 std::string Teller::state_text(const std::vector<Value>& state) const {
   constexpr std::size_t shown_max = 8;
-  if (history_.object == history::ObjectModel::permits) return holders_text(state);
-  if (history_.object == history::ObjectModel::single_register) {
-    const bool is_absent =
-        history_.model == "kv" && (state.empty() || state[0] == history::null_value);
+  if (history_.object == ObjectModel::permits) return holders_text(state);
+  if (history_.object == ObjectModel::single_register) {
+    const bool is_absent = history_.model == "kv" && (state.empty() || state[0] == null_value);
     if (is_absent) return "the key is absent";
     std::string held = whole_text(state[0]);
     for (std::size_t i = 1; i < state.size(); ++i) {  // the pieces of a text
@@ -207,11 +202,11 @@ Teller::Many Teller::beside(const KeyVerdict& verdict, const Recorded& unplaced)
 }
 
 std::string Teller::register_reason(const KeyVerdict& verdict, const Recorded& unplaced) const {
-  const history::ObjectOperation& operation = unplaced.operation;
+  const ObjectOperation& operation = unplaced.operation;
   const bool is_read = operation.call.action == Action::read;
   const Value needed = is_read ? *operation.answer : operation.call.expected;
   const std::string value = text(needed);
-  const bool is_absent = history_.model == "kv" && needed == history::null_value;
+  const bool is_absent = history_.model == "kv" && needed == null_value;
   const std::string need = is_absent
                                ? "It needs the key to be absent"
                                : fmt::format("It needs the {} to hold {}", object_text(), value);
@@ -220,10 +215,10 @@ std::string Teller::register_reason(const KeyVerdict& verdict, const Recorded& u
     return one->operation.call.action == Action::append;
   });
   if (grows) return fmt::format("{}, but {}.", need, state_text(verdict.found.state));
-  std::vector<history::Witness> witnesses;
+  std::vector<Witness> witnesses;
   for (const Recorded* const one : all) witnesses.push_back(witness_of(*one, needed));
-  const history::MissingValue missing = history::why_missing(
-      witnesses, needed == history_.at_first_of(verdict.key), operation.invoked);
+  const MissingValue missing =
+      why_missing(witnesses, needed == history_.at_first_of(verdict.key), operation.invoked);
   if (!missing.was_given) {
     if (const Recorded* const failed = failed_giver(verdict, needed)) {
       return fmt::format("{}. The {} of {} {}", need, call_text(*failed), where(*failed),
@@ -268,7 +263,7 @@ std::string Teller::queue_reason(const KeyVerdict& verdict, const Recorded& unpl
   const std::vector<Value>& state = verdict.found.state;
   if (unplaced.operation.call.action != Action::dequeue) return "No order has a place for it.";
   const Value answer = *unplaced.operation.answer;
-  if (answer == history::null_value) {
+  if (answer == null_value) {
     return fmt::format("It needs the queue to be empty, but {}.", state_text(state));
   }
   std::size_t enqueued = 0;
@@ -305,14 +300,14 @@ std::string Teller::reason_text(const KeyVerdict& verdict) const {
            "shorter history would tell.";
   }
   const Recorded& unplaced = at(verdict, *verdict.found.unplaced);
-  if (history_.object == history::ObjectModel::permits) return permit_reason(verdict, unplaced);
-  if (history_.object == history::ObjectModel::queue) return queue_reason(verdict, unplaced);
+  if (history_.object == ObjectModel::permits) return permit_reason(verdict, unplaced);
+  if (history_.object == ObjectModel::queue) return queue_reason(verdict, unplaced);
   return register_reason(verdict, unplaced);
 }
 
 // --- The report ---
 
-void Teller::print_row(const Recorded& one, history::Moment end, Terminal& terminal) const {
+void Teller::print_row(const Recorded& one, Moment end, Terminal& terminal) const {
   const std::string process = fmt::format("process {:<3}", who(one));
   const std::string outcome = outcome_text(one, end);
   const std::string row =
@@ -324,14 +319,14 @@ void Teller::print_row(const Recorded& one, history::Moment end, Terminal& termi
 
 void Teller::print_violation(const KeyVerdict& verdict, Terminal& terminal) const {
   constexpr std::size_t shown_max = 8;
-  const history::ObjectVerdict& found = verdict.found;
+  const ObjectVerdict& found = verdict.found;
   terminal.line();
   if (!found.unplaced) {
     terminal.paragraph(reason_text(verdict));
     return;
   }
   const Recorded& unplaced = at(verdict, *found.unplaced);
-  const history::Moment end = unplaced.operation.completed;
+  const Moment end = unplaced.operation.completed;
   const std::size_t shown = std::min(found.order.size(), shown_max);
   const std::string order =
       shown == 0
@@ -385,13 +380,12 @@ Json Teller::json_of(const Recorded& one) const {
 }
 
 Json Teller::json_of(const KeyVerdict& verdict) const {
-  const history::ObjectVerdict& found = verdict.found;
-  const bool is_undecided = found.outcome == history::Outcome::undecided;
+  const ObjectVerdict& found = verdict.found;
+  const bool is_undecided = found.outcome == Outcome::undecided;
   Json json = {{"key", json_value(history_.names.text(verdict.key))},
                {"operations", verdict.operations.size()},
                {"configurations", found.configurations}};
-  json["linearizable"] =
-      is_undecided ? Json() : Json(found.outcome == history::Outcome::linearizable);
+  json["linearizable"] = is_undecided ? Json() : Json(found.outcome == Outcome::linearizable);
   if (!found.unplaced) return json;
   const Recorded& unplaced = at(verdict, *found.unplaced);
   json["unplaced"] = json_of(unplaced);
@@ -412,7 +406,7 @@ Json Teller::json_of(const KeyVerdict& verdict) const {
 }
 
 bool is_bad(const KeyVerdict& verdict) {
-  return verdict.found.outcome == history::Outcome::not_linearizable;
+  return verdict.found.outcome == Outcome::not_linearizable;
 }
 
 // --- For the drawing ---
@@ -478,4 +472,4 @@ HistoryMarks marks_of(const ObjectHistory& history, std::span<const KeyVerdict> 
   return Teller(history).marks_of(verdicts);
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -10,7 +10,7 @@
 
 #include <unistd.h>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 void Ticker::start() {
   if (isatty(STDERR_FILENO) == 0) return;
@@ -36,7 +36,7 @@ void Ticker::show_until_stopped() {
   const auto begin = std::chrono::steady_clock::now();
   std::unique_lock lock(mutex_);
   try {
-    screen::ProgressBar bar("history check");
+    terminal::ProgressBar bar("history check");
     while (!stopped_.wait_for(lock, 250ms, [this] { return is_stopped_; })) {
       bar.say(fmt::format("{} records read{}, {} s", records_.load(),
                           has_read_all_ ? ", judging" : "",
@@ -47,4 +47,4 @@ void Ticker::show_until_stopped() {
   }
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

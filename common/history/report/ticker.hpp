@@ -8,7 +8,7 @@
 #include <mutex>
 #include <thread>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 class Ticker {
  public:
@@ -34,4 +34,4 @@ class Ticker {
   std::thread thread_;
 };
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -14,10 +14,8 @@
 #include <span>
 #include <string_view>
 
-namespace dsys::verdict {
+namespace dsys::history {
 namespace {
-
-using history::LineType;
 
 constexpr std::size_t drawn_max = 100;  // operations
 
@@ -73,7 +71,7 @@ std::string_view outcome_word(LineType outcome) {
   }
 }
 
-std::string value_text(const history::HistoryLine& line) {
+std::string value_text(const HistoryLine& line) {
   return line.value && !line.value->is_null() ? short_text(line.value->text()) : "";
 }
 
@@ -81,7 +79,7 @@ std::string value_text(const history::HistoryLine& line) {
 
 // --- What is drawn ---
 
-void HistoryDrawing::begin(const history::HistoryLine& line) {
+void HistoryDrawing::begin(const HistoryLine& line) {
   const bool only_asks =
       !has_transactions_ && (line.f == "read" || line.f == "get" || line.f == "dequeue");
   bars_.push_back(
@@ -92,7 +90,7 @@ void HistoryDrawing::begin(const history::HistoryLine& line) {
        .given = only_asks ? "" : value_text(line)});
 }
 
-void HistoryDrawing::end(std::size_t operation, const history::HistoryLine& line) {
+void HistoryDrawing::end(std::size_t operation, const HistoryLine& line) {
   Bar& bar = bars_[operation];
   bar.completed = line.record;
   bar.outcome = line.type;
@@ -161,7 +159,7 @@ class HistoryDrawing::Picture {
       return (place == 0 ? "" : fmt::format("{}. ", place)) + bar->name + part(" ", bar->given) +
              part(" (key ", bar->key, ")") + part(" -> ", bar->answer);
     }
-    double room() const { return static_cast<double>(screen::columns_of(label()) + 2) * letter; }
+    double room() const { return static_cast<double>(terminal::columns_of(label()) + 2) * letter; }
   };
 
   std::string where(const Placed& one) const {
@@ -211,7 +209,7 @@ void HistoryDrawing::Picture::place_in_rows() {
   for (auto& [process, top] : rows_) {
     top = height_;
     height_ += row_height;
-    const auto letters = static_cast<double>(screen::columns_of("process " + who(process)));
+    const auto letters = static_cast<double>(terminal::columns_of("process " + who(process)));
     first_ = std::max(first_, margin + letters * letter);
   }
   for (Placed& one : bars_) one.top = rows_[one.bar->process];
@@ -302,7 +300,7 @@ std::string HistoryDrawing::Picture::svg(std::span<const std::string> sentences)
   double y = height_ + line_height;
   const auto columns = static_cast<std::size_t>((width_min - 2 * margin) / letter);
   for (const std::string& sentence : sentences) {
-    for (const std::string& line : screen::lines_within(sentence, columns)) {
+    for (const std::string& line : terminal::lines_within(sentence, columns)) {
       text += fmt::format("<text x=\"{:.0f}\" y=\"{:.0f}\">{}</text>\n", margin, y, xml_text(line));
       y += line_height;
     }
@@ -369,4 +367,4 @@ std::string HistoryDrawing::html(const HistoryMarks& marks) const {
       xml_text(legend), picture.table());
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

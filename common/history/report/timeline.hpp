@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 // What a judge found. Operations are named by the records that invoke them.
 struct HistoryMarks {
@@ -32,11 +32,11 @@ enum class Drawn : std::uint8_t { operations, transactions };
 
 class HistoryDrawing {
  public:
-  HistoryDrawing(const history::Origins& origins, Drawn drawn)
+  HistoryDrawing(const Origins& origins, Drawn drawn)
       : origins_(origins), has_transactions_(drawn == Drawn::transactions) {}
 
-  void begin(const history::HistoryLine& line);
-  void end(std::size_t operation, const history::HistoryLine& line);
+  void begin(const HistoryLine& line);
+  void end(std::size_t operation, const HistoryLine& line);
 
   // Of a long history what is around the operations that are wrong, and else how it begins.
   std::string svg(const HistoryMarks& marks) const;
@@ -47,7 +47,7 @@ class HistoryDrawing {
     std::uint64_t process = 0;
     std::uint64_t invoked = 0;
     std::uint64_t completed = 0;  // 0: never
-    history::LineType outcome = history::LineType::info;
+    LineType outcome = LineType::info;
     std::string key;
     std::string name;    // "write"; of a transaction "T1"
     std::string given;   // its value where it begins; of a transaction all that it did
@@ -57,9 +57,9 @@ class HistoryDrawing {
 
   std::vector<std::size_t> shown(const HistoryMarks& marks) const;
 
-  const history::Origins& origins_;
+  const Origins& origins_;
   bool has_transactions_;
   std::vector<Bar> bars_;  // by operation
 };
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -8,7 +8,7 @@
 
 #include <algorithm>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 std::string short_text(const std::string& text) {
   std::size_t shown = 40;
@@ -53,9 +53,9 @@ void add_counts(Json& document, const char* things, const HistoryCounts& counts)
 
 void add_origin(Json& operation, const Origins& origins, std::uint64_t process,
                 const RecordRange& records) {
-  operation["process"] = process < history::no_process    ? Json(process)
-                         : process == history::no_process ? Json()
-                                                          : Json(origins.process_text(process));
+  operation["process"] = process < no_process    ? Json(process)
+                         : process == no_process ? Json()
+                                                 : Json(origins.process_text(process));
   operation["invoked_line"] = origins.line_of(records.first);
   operation["completed_line"] = records.last == 0 ? Json() : Json(origins.line_of(records.last));
   operation["invoked_record"] = records.first;
@@ -70,4 +70,4 @@ std::string with_list(const Json& document, std::string_view name, std::size_t s
   return text;
 }
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::verdict {
+namespace dsys::history {
 
 template <typename Operation>
 RecordRange records_of(const Operation& one) {
@@ -50,4 +50,4 @@ void add_origin(Json& operation, const Origins& origins, std::uint64_t process,
 std::string with_list(const Json& document, std::string_view name, std::size_t size,
                       const std::function<Json(std::size_t)>& element);
 
-}  // namespace dsys::verdict
+}  // namespace dsys::history

@@ -198,13 +198,13 @@ std::string continuation_of(const std::string& line, std::size_t indent) {
 CodeLines code_within(const CodeLines& lines, std::size_t width) {
   CodeLines rows;
   for (const std::string& line : lines) {
-    if (screen::columns_of(line) <= width) {
+    if (terminal::columns_of(line) <= width) {
       rows.push_back(line);
       continue;
     }
     const std::size_t indent = std::min(line.find_first_not_of(' '), width / 6);
     std::string rest = line;
-    while (screen::columns_of(rest) > width) {
+    while (terminal::columns_of(rest) > width) {
       std::size_t end = rest.rfind(' ', width);
       if (end == std::string::npos || end < width / 2) end = width;
       while (continues_character(rest[end])) --end;
@@ -218,20 +218,21 @@ CodeLines code_within(const CodeLines& lines, std::size_t width) {
 
 class SolutionPage {
  public:
-  explicit SolutionPage(screen::Terminal& terminal)
+  explicit SolutionPage(terminal::Terminal& terminal)
       : terminal_(terminal), width_(std::max(terminal.width(), 40U)) {}
 
-  void prose(std::string_view text, screen::Style style = screen::Style::plain) {
-    for (const std::string& row : screen::lines_within(text, std::min<std::size_t>(width_, 100))) {
+  void prose(std::string_view text, terminal::Style style = terminal::Style::plain) {
+    for (const std::string& row :
+         terminal::lines_within(text, std::min<std::size_t>(width_, 100))) {
       rows_.push_back(terminal_.styled(style, row));
     }
   }
 
   void rule(const std::string& name) {
     std::string row = fmt::format("{0}{0} {1} ", dash(), name);
-    while (screen::columns_of(row) < width_) row += dash();
+    while (terminal::columns_of(row) < width_) row += dash();
     prose("");
-    rows_.push_back(terminal_.styled(screen::Style::node, row));
+    rows_.push_back(terminal_.styled(terminal::Style::node, row));
   }
 
   void alone(const CodeLines& lines) {
@@ -242,17 +243,17 @@ class SolutionPage {
 
   void both(const CodeLines& own, const CodeLines& reference) {
     if (width_ >= width_for_two) return side_by_side(own, reference);
-    prose("Yours", screen::Style::faint);
+    prose("Yours", terminal::Style::faint);
     alone(own);
     prose("");
-    prose("The reference's", screen::Style::faint);
+    prose("The reference's", terminal::Style::faint);
     alone(reference);
   }
 
   void show() const {
     const std::string text = fmt::format("{}", fmt::join(rows_, "\n"));
     const bool is_long = terminal_.height() && rows_.size() >= *terminal_.height();
-    if (!is_long || !screen::shown_in_pager(text + '\n')) terminal_.line(text);
+    if (!is_long || !terminal::shown_in_pager(text + '\n')) terminal_.line(text);
   }
 
  private:
@@ -262,19 +263,20 @@ class SolutionPage {
     const std::size_t half = (width_ - 3) / 2;
     CodeLines left = code_within(own, half);
     CodeLines right = code_within(reference, half);
-    left.insert(left.begin(), terminal_.styled(screen::Style::faint, "Yours"));
-    right.insert(right.begin(), terminal_.styled(screen::Style::faint, "The reference's"));
+    left.insert(left.begin(), terminal_.styled(terminal::Style::faint, "Yours"));
+    right.insert(right.begin(), terminal_.styled(terminal::Style::faint, "The reference's"));
     left.resize(std::max(left.size(), right.size()));
     right.resize(left.size());
-    const std::string bar = terminal_.styled(screen::Style::faint, terminal_.unicode() ? "│" : "|");
+    const std::string bar =
+        terminal_.styled(terminal::Style::faint, terminal_.unicode() ? "│" : "|");
     for (std::size_t i = 0; i < left.size(); ++i) {
       rows_.push_back(fmt::format("{}{} {}{}{}", left[i],
-                                  std::string(half - screen::columns_of(left[i]), ' '), bar,
+                                  std::string(half - terminal::columns_of(left[i]), ' '), bar,
                                   right[i].empty() ? "" : " ", right[i]));
     }
   }
 
-  screen::Terminal& terminal_;
+  terminal::Terminal& terminal_;
   std::size_t width_;
   std::vector<std::string> rows_;
 };
@@ -291,7 +293,7 @@ void add_handlers(const std::vector<KitHandler>& handlers, Excerpts reference,
     if (theirs.empty() && yours.empty() && handlers.size() > 1) continue;
     if (std::exchange(section, handler.section) != handler.section) {
       page.prose("");
-      page.prose(section, screen::Style::strong);
+      page.prose(section, terminal::Style::strong);
     }
     page.rule(handler.name);
     if (own) page.both(or_none(yours), or_none(theirs));
@@ -333,7 +335,7 @@ std::optional<OwnProgram> own_program_of(const problem::Problem& problem,
 }  // namespace
 
 void show_solution(const problem::Problem& problem, const SolutionOptions& options,
-                   screen::Terminal& terminal) {
+                   terminal::Terminal& terminal) {
   const std::set<std::string> languages = kit_languages();
   if (!options.language.empty() && !languages.contains(options.language)) {
     refuse_choice("--lang", options.language, {languages.begin(), languages.end()});
@@ -351,12 +353,12 @@ void show_solution(const problem::Problem& problem, const SolutionOptions& optio
   const std::string instead = fmt::format("There is none in {}: this is the one in {}.",
                                           wanted.empty() ? "your language" : wanted, language);
   if (options.whole) {
-    if (!is_there) screen::complain(instead);
+    if (!is_there) terminal::complain(instead);
     terminal.part(file->text);
     return;
   }
   SolutionPage page(terminal);
-  page.prose(fmt::format("{}: a solution in {}", problem.title, language), screen::Style::strong);
+  page.prose(fmt::format("{}: a solution in {}", problem.title, language), terminal::Style::strong);
   if (!is_there) page.prose(instead);
   page.prose(
       "Below each handler stands what it is the first to call. --whole prints the file, with its "

@@ -16,6 +16,6 @@ struct SolutionOptions {
   bool anyway = false;    // also before 100 points
 };
 void show_solution(const problem::Problem& problem, const SolutionOptions& options,
-                   screen::Terminal& terminal);
+                   terminal::Terminal& terminal);
 
 }  // namespace dsys::starter_kits

@@ -111,7 +111,7 @@ std::vector<FlashCard> cards_of(const Problem& problem) {
       cards.push_back(quiz_card(problem, question));
     }
   }
-  for (const screen::Section& section : screen::sections_of(problem.reading)) {
+  for (const terminal::Section& section : terminal::sections_of(problem.reading)) {
     if (section.head == "Follow-ups") add_follow_ups(cards, problem, section.text);
   }
   if (has_guide(problem)) {

@@ -65,9 +65,9 @@ struct GuideCheck {
 
   void length(std::size_t line, std::string_view what, std::string_view text,
               std::size_t most) const {
-    if (screen::columns_of(text) > most) {
+    if (terminal::columns_of(text) > most) {
       guide.refuse(line, fmt::format("its {} has {} characters; {} is the most", what,
-                                     screen::columns_of(text), most));
+                                     terminal::columns_of(text), most));
     }
     commands(line, text);
   }

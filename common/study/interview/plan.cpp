@@ -35,7 +35,7 @@ class Subject {
   Subject(const Problem& problem, study::ProblemProgress done)
       : problem_(&problem),
         done_(std::move(done)),
-        sections_(screen::sections_of(problem.reading)) {}
+        sections_(terminal::sections_of(problem.reading)) {}
 
   std::string_view name() const { return problem_->name; }
 
@@ -59,7 +59,7 @@ class Subject {
   Sitting deepen() {
     Sitting sitting;
     std::vector<std::string_view> unread;
-    for (const screen::Section& section : sections_) {
+    for (const terminal::Section& section : sections_) {
       if (!done_.sections_read.contains(std::string(section.head))) unread.push_back(section.head);
     }
     if (unread.size() * small_minutes >= reading_minutes) {
@@ -123,7 +123,7 @@ class Subject {
   }
 
   void add_first_steps(Sitting& sitting) {
-    for (const screen::Section& section : sections_) {
+    for (const terminal::Section& section : sections_) {
       const bool is_new =
           section.head == "Two-minute answer" && done_.sections_read.emplace(section.head).second;
       if (is_new) add(sitting, "read", section_command(name(), section.head), small_minutes);
@@ -133,15 +133,15 @@ class Subject {
 
   // The beliefs that the reading names are the usual ones, and come first.
   void add_flaw(Sitting& sitting) {
-    std::vector<const check::Flaw*> flaws;
-    for (const screen::Section& section : sections_) {
+    std::vector<const properties::Flaw*> flaws;
+    for (const terminal::Section& section : sections_) {
       if (section.head != "Wrong answers") continue;
       for (const std::string_view command : commands_in(section.text)) {
         flaws.push_back(find_flaw(*problem_, command.substr(command.find_last_of(" \n") + 1)));
       }
     }
-    for (const check::Flaw& flaw : problem_->flaws) flaws.push_back(&flaw);
-    for (const check::Flaw* const flaw : flaws) {
+    for (const properties::Flaw& flaw : problem_->flaws) flaws.push_back(&flaw);
+    for (const properties::Flaw* const flaw : flaws) {
       if (flaw == nullptr || !done_.flaws_seen.emplace(flaw->id).second) continue;
       const std::string_view word = flaw->name();
       return add(sitting, "break", fmt::format("dsys {} break {}", name(), word), small_minutes);
@@ -159,7 +159,7 @@ class Subject {
 
   const Problem* problem_;
   study::ProblemProgress done_;  // with what has been planned
-  std::vector<screen::Section> sections_;
+  std::vector<terminal::Section> sections_;
   std::string folder_;
 };
 

@@ -10,8 +10,8 @@
 namespace dsys::interview {
 
 Puzzle puzzle_of(const Guide& guide, const Question& question, const Problem& problem) {
-  const check::Flaw* const flaw = find_flaw(problem, question.trace);
-  const auto told = flaw == nullptr ? std::nullopt : story::story_of(problem, *flaw);
+  const properties::Flaw* const flaw = find_flaw(problem, question.trace);
+  const auto told = flaw == nullptr ? std::nullopt : narration::story_of(problem, *flaw);
   if (!told) {
     guide.refuse(question.line, fmt::format("its trace {} must be a flaw that stories.txt tells",
                                             in_quotes(question.trace)));
@@ -20,7 +20,7 @@ Puzzle puzzle_of(const Guide& guide, const Question& question, const Problem& pr
                 .mistake = told->mistake + 1,
                 .wrong = told->wrong,
                 .command = fmt::format("dsys {} break {}", problem.name, question.trace)};
-  for (const story::Step& step : told->steps) {
+  for (const narration::Step& step : told->steps) {
     const trace::Entry& note = step.note;
     const std::string when =
         told->search != nullptr ? "" : fmt::format("{:>5}ms  ", note.time / 1ms);

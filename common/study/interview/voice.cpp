@@ -24,7 +24,7 @@ std::vector<std::string> rows_within(std::string_view text, std::size_t room, st
     }
     open = tied.find('`', close + 1);
   }
-  std::vector<std::string> rows = screen::lines_within(tied, room);
+  std::vector<std::string> rows = terminal::lines_within(tied, room);
   for (std::string& row : rows) std::replace(row.begin(), row.end(), tie, ' ');
   return rows;
 }
@@ -52,11 +52,11 @@ void Voice::say(std::string_view text, Style style) const {
 }
 
 void Voice::item(std::string_view label, std::string_view text, Style style) const {
-  const std::size_t indent = screen::columns_of(label);
+  const std::size_t indent = terminal::columns_of(label);
   const std::vector<std::string> rows = rows_within(text, left_of(width(), indent), width());
   line(std::string(label) + styled(style, rows[0]));
   for (std::size_t i = 1; i < rows.size(); ++i) {
-    const std::size_t blanks = std::min(indent, left_of(width(), screen::columns_of(rows[i])));
+    const std::size_t blanks = std::min(indent, left_of(width(), terminal::columns_of(rows[i])));
     line(std::string(blanks, ' ') + styled(style, rows[i]));
   }
 }
@@ -67,7 +67,7 @@ void Voice::numbered(std::size_t number, std::string_view text) const {
 
 void Voice::command(std::string_view label, std::string_view words) const {
   const std::string shown = styled(Style::node, words);
-  if (screen::columns_of(label) + screen::columns_of(words) <= width())
+  if (terminal::columns_of(label) + terminal::columns_of(words) <= width())
     return line(std::string(label) + shown);
   line(label.substr(0, label.find_last_not_of(' ') + 1));
   line("    " + shown);
@@ -76,7 +76,7 @@ void Voice::command(std::string_view label, std::string_view words) const {
 void Voice::head(std::string_view title, std::string_view remark) const {
   const std::string end = remark.empty() ? "" : fmt::format(" {} --", remark);
   const std::size_t dashes =
-      left_of(width(), screen::columns_of(title) + screen::columns_of(end) + 4);
+      left_of(width(), terminal::columns_of(title) + terminal::columns_of(end) + 4);
   line();
   line(fmt::format("-- {} {}{}", styled(Style::strong, title), std::string(dashes, '-'), end));
 }
@@ -84,7 +84,7 @@ void Voice::head(std::string_view title, std::string_view remark) const {
 void Voice::prompt(std::string_view text) const {
   constexpr std::size_t kept = 12;  // for the indentation and the answer
   if (terminal_ == nullptr) return;
-  const std::vector<std::string> rows = screen::lines_within(text, width() - kept);
+  const std::vector<std::string> rows = terminal::lines_within(text, width() - kept);
   for (std::size_t i = 0; i + 1 < rows.size(); ++i) line("  " + rows[i]);
   terminal_->prompt("  " + rows.back() + " ");
 }

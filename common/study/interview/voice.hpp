@@ -11,12 +11,12 @@
 
 namespace dsys::interview {
 
-using screen::Style;
+using terminal::Style;
 
 class Voice {
  public:
   Voice() = default;  // that nobody hears
-  explicit Voice(screen::Terminal& terminal) : terminal_(&terminal) {}
+  explicit Voice(terminal::Terminal& terminal) : terminal_(&terminal) {}
 
   std::string styled(Style style, std::string_view text) const;
 
@@ -36,7 +36,7 @@ class Voice {
  private:
   std::size_t width() const;
 
-  screen::Terminal* terminal_ = nullptr;
+  terminal::Terminal* terminal_ = nullptr;
 };
 
 // "5:30"

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
 struct Deed {
@@ -153,4 +153,4 @@ std::optional<Parting> parting_in(const Film& own, const Film& reference, std::s
   return found ? found : difference(ours, ours.changes(), theirs.changes());
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 // A program has words, timers and fields of its own choosing: only its deeds can be compared.
 enum class Compared : std::uint8_t { messages, deeds, everything };
@@ -22,4 +22,4 @@ struct Parting {
 std::optional<Parting> parting_in(const Film& own, const Film& reference, std::size_t move,
                                   Compared compared);
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

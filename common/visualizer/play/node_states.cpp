@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
 struct Holder {
@@ -105,4 +105,4 @@ std::vector<std::string> holdings_of(const Film& film) {
   return lines;
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 // A block a node, without the clients: its name, its short fields, and its long lists with a line
 // an element. A line begins with the blanks by which it is indented.
 std::vector<std::string> holdings_of(const Film& film);
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

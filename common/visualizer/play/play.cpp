@@ -11,20 +11,20 @@
 #include <tuple>
 #include <utility>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
-using search::StepKind;
+using model_checker::StepKind;
 
 // Messages first, then timers, then what goes wrong; what strikes within a handler goes wrong too.
 auto rank_of(const problem::Move& move) {
-  const search::Step& step = move.step;
+  const model_checker::Step& step = move.step;
   const bool is_plain = step.kind == StepKind::deliver || step.kind == StepKind::fire ||
                         step.kind == StepKind::restart;
   return std::tuple(step.variant != 0, !is_plain, step.kind, step.node, step.from, move.json);
 }
 
-std::vector<std::string> fields_in(const search::Step& step) {
+std::vector<std::string> fields_in(const model_checker::Step& step) {
   const AnyValue* const value = step.message != nullptr ? step.message : step.timer;
   std::vector<std::string> words;
   std::istringstream text(value == nullptr ? "" : fields_text(value->value()));
@@ -52,7 +52,7 @@ void tell_apart(std::vector<Choice>& choices) {
   }
 }
 
-std::string plain_sentence(const story::Phrases& phrases, const search::Step& step) {
+std::string plain_sentence(const narration::Phrases& phrases, const model_checker::Step& step) {
   const bool is_timer = step.kind == StepKind::fire;
   switch (step.kind) {
     case StepKind::deliver:
@@ -120,7 +120,7 @@ void Play::take_back() {
 
 // A message to a node that is down is lost at no cost.
 bool Play::is_within_bounds(const problem::Moves& way) {
-  search::FaultBounds used;
+  model_checker::FaultBounds used;
   std::map<std::string, unsigned> timers;
   for (const problem::Move& one : way) {
     if (one.step.kind == StepKind::duplicate) ++used.duplicates;
@@ -134,13 +134,13 @@ bool Play::is_within_bounds(const problem::Moves& way) {
     if (one.kind == EventKind::lose && !one.fields.ends_with("is down)")) ++used.losses;
     if (one.kind == EventKind::timer) ++timers[one.type];
   }
-  const search::Exploration& search = *find_exploration(problem_, players_.exploration);
-  const search::FaultBounds& most = search.faults;
+  const model_checker::Exploration& search = *find_exploration(problem_, players_.exploration);
+  const model_checker::FaultBounds& most = search.faults;
   return used.crashes <= most.crashes && used.power_losses <= most.power_losses &&
          used.losses <= most.losses && used.duplicates <= most.duplicates &&
          used.waits <= most.waits &&
          std::all_of(search.timers.begin(), search.timers.end(),
-                     [&](const search::TimerBound& one) {
+                     [&](const model_checker::TimerBound& one) {
                        return timers[std::string(one.type)] <= one.most;
                      });
 }
@@ -228,7 +228,7 @@ std::string Play::where_reference_left(const Film& reference, std::size_t taken)
 
 // Of the flaw from the reference, which is played; without a flaw, of the reference from whoever
 // is.
-std::vector<std::string> Play::partings_from(const check::Flaw* flaw) {
+std::vector<std::string> Play::partings_from(const properties::Flaw* flaw) {
   problem::ExploreRequest request{.exploration = players_.exploration};
   if (flaw != nullptr) request.variant = flaw->id;
   FilmedGame other(problem_, request);
@@ -256,16 +256,16 @@ std::vector<std::string> Play::partings_from(const check::Flaw* flaw) {
 std::vector<std::string> Play::fears() {
   std::vector<std::string> fears;
   for (const std::string_view id : find_exploration(problem_, players_.exploration)->properties) {
-    const check::PropertyText& text = *find_property(problem_, id);
+    const properties::PropertyText& text = *find_property(problem_, id);
     fears.push_back(fmt::format("The reference guards {} {}: {}", id, text.name, text.sentence));
   }
   const std::size_t guarded = fears.size();
-  const auto add = [&](const check::Flaw* flaw) {
+  const auto add = [&](const properties::Flaw* flaw) {
     for (std::string& one : partings_from(flaw)) fears.push_back(std::move(one));
   };
   const bool is_reference = !players_.variant && !players_.program;
   if (!is_reference) add(nullptr);
-  for (const check::Flaw& flaw : problem_.flaws) {
+  for (const properties::Flaw& flaw : problem_.flaws) {
     if (is_reference && flaw.exploration == players_.exploration) add(&flaw);
   }
   if (fears.size() > guarded) {
@@ -313,4 +313,4 @@ std::string Play::hint() {
                      way_.size() - way.size());
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

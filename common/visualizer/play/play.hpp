@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 struct Choice {
   problem::Move move;
@@ -49,7 +49,7 @@ class Play {
   void find_mistake();
   problem::Moves way_in(FilmedGame& other) const;
   std::string where_reference_left(const Film& reference, std::size_t taken) const;
-  std::vector<std::string> partings_from(const check::Flaw* flaw);
+  std::vector<std::string> partings_from(const properties::Flaw* flaw);
   std::optional<std::string> way_on_from(problem::Moves way);
 
   const problem::Problem& problem_;
@@ -64,4 +64,4 @@ class Play {
   std::optional<Remark> mistake_{};
 };
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

@@ -14,7 +14,7 @@
 #include <optional>
 #include <string_view>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 namespace {
 
 // Checking Host defeats DNS rebinding, and checking Origin defeats cross-site requests.
@@ -59,4 +59,4 @@ void serve(const Site& site, const std::function<void(const std::string& address
   server->flush(send_timeout);  // the response to the last move
 }
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

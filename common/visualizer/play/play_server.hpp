@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-namespace dsys::page {
+namespace dsys::visualizer {
 
 struct Site {
   std::function<std::string()> page;                         // GET /
@@ -17,4 +17,4 @@ struct Site {
 // Throws UsageError if nothing can listen.
 void serve(const Site& site, const std::function<void(const std::string& address)>& announce);
 
-}  // namespace dsys::page
+}  // namespace dsys::visualizer

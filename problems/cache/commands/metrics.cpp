@@ -14,16 +14,16 @@
 namespace dsys::cache {
 namespace {
 
-using check::delivered;
-using check::Histogram;
-using check::Metric;
-using check::sent;
+using properties::delivered;
+using properties::Histogram;
+using properties::Metric;
+using properties::sent;
 
 void count_at(Metric& metric, std::string_view part, const Event& event) {
   metric.add(fmt::format(R"({}="{}")", part, event.node));
 }
 
-class Metrics final : public check::Summary {
+class Metrics final : public properties::Summary {
  public:
   void observe(const Event& event) override {
     if (const auto* const reply = sent<GetReply>(event)) {
@@ -88,7 +88,7 @@ class Metrics final : public check::Summary {
 
 }  // namespace
 
-std::unique_ptr<check::Summary> make_metrics() {
+std::unique_ptr<properties::Summary> make_metrics() {
   return std::make_unique<Metrics>();
 }
 

@@ -8,6 +8,6 @@
 namespace dsys::cache {
 
 // In Prometheus' text format, named by its conventions.
-std::unique_ptr<check::Summary> make_metrics();
+std::unique_ptr<properties::Summary> make_metrics();
 
 }  // namespace dsys::cache

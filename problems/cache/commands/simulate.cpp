@@ -28,8 +28,8 @@ namespace {
 
 using problem::last_value;
 using problem::OwnValues;
-using screen::Style;
-using screen::Terminal;
+using terminal::Style;
+using terminal::Terminal;
 
 // --- What is asked ---
 
@@ -206,7 +206,7 @@ void show_chart(const Simulation& simulation, const Measurement& measured,
   if (most == 0) return;
   std::vector<std::string> labels;
   for (const SizeWish& one : simulation.sizes) labels.push_back(one.text);
-  screen::Chart chart(std::move(labels), width);
+  terminal::Chart chart(std::move(labels), width);
   for (std::size_t size = 0; size < simulation.sizes.size(); ++size) {
     if (const auto best = best_of(measured, size)) chart.mark(size, *best / most, '=');
     for (const TableRow& row : rows) chart.mark(size, row.misses[size] / most, row.letter);
@@ -267,7 +267,7 @@ void show_json(const Simulation& simulation, const Measurement& measured,
 
 // The line of progress is gone before anything else is printed.
 Measurement measure_with_progress(Simulation simulation) {
-  screen::ProgressBar progress("cache simulate");
+  terminal::ProgressBar progress("cache simulate");
   simulation.progress = [&](const std::string& how_far) { progress.say(how_far); };
   return measure(simulation);
 }

@@ -3,8 +3,8 @@
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/terminal/terminal.hpp"
-#include "problems/cache/commands/made_trace.hpp"
 #include "problems/cache/commands/commands.hpp"
+#include "problems/cache/commands/made_trace.hpp"
 
 #include <fmt/format.h>
 
@@ -26,7 +26,7 @@ double skew_of(const std::string& word) {
   throw UsageError(fmt::format("--skew {}: must be a number from 0 to 5", in_quotes(word)));
 }
 
-void write_trace(const OwnValues& values, bool json, screen::Terminal& terminal) {
+void write_trace(const OwnValues& values, bool json, terminal::Terminal& terminal) {
   if (json) throw UsageError("--json: a trace is lines of keys, and no JSON");
   const std::string word = last_value(values, "KIND", "");
   const TraceText& kind = chosen_row("cache trace", word, all_made_traces(), &TraceText::name);

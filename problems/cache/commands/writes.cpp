@@ -16,7 +16,7 @@
 namespace dsys::cache {
 namespace {
 
-using screen::Terminal;
+using terminal::Terminal;
 
 struct Measured {
   Duration write{};  // the median, as a user waits for it
@@ -86,7 +86,7 @@ void compare_writes(const problem::OwnValues& /*values*/, bool json, Terminal& t
       "A user writes a row and reads it, ten times. The database is 10 ms away, and once the cache "
       "dies.");
   terminal.line();
-  terminal.line(terminal.styled(screen::Style::strong,
+  terminal.line(terminal.styled(terminal::Style::strong,
                                 fmt::format("{:<10}{:>15}{:>15}{:>22}", "", "a write takes",
                                             "a read takes", "confirmed and lost")));
   for (const problem::Alternative& way : problem().alternatives) {

@@ -16,7 +16,7 @@ namespace dsys::cache {
 // What a seat says in the story.
 enum class Tells : std::uint8_t { nothing, surprises, each_step };
 
-class RedisSeat final : public live::LiveNode {
+class RedisSeat final : public engines::LiveNode {
  public:
   RedisSeat(RedisServer& server, CacheConfig config, Tells tells)
       : server_(server), config_(std::move(config)), tells_(tells) {}

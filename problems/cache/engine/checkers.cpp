@@ -56,7 +56,7 @@ class WithoutStalls {
     follow_messages(event);
     follow_questions<Get, GetReply>(event);
     follow_questions<Load, Loaded>(event);
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       for (const Question& one : std::exchange(questions_[event.node], {})) hops_.erase(one.hop);
     }
     event.time = clock_;
@@ -83,11 +83,11 @@ class WithoutStalls {
   // Both answer in turn, so a question that they have passed over is lost.
   template <typename Asked, typename Answer>
   void follow_questions(const Event& event) {
-    if (const auto* const asked = check::delivered<Asked>(event)) {
+    if (const auto* const asked = properties::delivered<Asked>(event)) {
       questions_[event.node].push_back({event.peer, asked->call, event.number});
       hops_[event.number] = clock_;
     }
-    const auto* const answer = check::sent<Answer>(event);
+    const auto* const answer = properties::sent<Answer>(event);
     if (answer == nullptr) return;
     for (std::deque<Question>& open = questions_[event.node]; !open.empty();) {
       const Question first = open.front();
@@ -107,10 +107,11 @@ class WithoutStalls {
 template <typename View>
 void put_behind(std::vector<Property>& all) {
   for (const std::string_view id : View::ids) {
-    check::allow(all, id, [view = View{}](const Event& event, check::Judge& strict) mutable {
-      const std::optional<Event> shown = view.shown(event);
-      return shown ? strict.observe(*shown) : std::nullopt;
-    });
+    properties::allow(all, id,
+                      [view = View{}](const Event& event, properties::Judge& strict) mutable {
+                        const std::optional<Event> shown = view.shown(event);
+                        return shown ? strict.observe(*shown) : std::nullopt;
+                      });
   }
 }
 

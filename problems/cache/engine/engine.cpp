@@ -27,9 +27,9 @@ std::string introduced(const std::vector<NodeId>& seats, const char* one, const 
 }
 
 // Redis takes each cache, whether that is given or under test.
-class CacheVenue final : public live::Venue {
+class CacheVenue final : public engines::Venue {
  public:
-  CacheVenue(net::Site& site, const live::Setting& setting, const Scenario& scenario)
+  CacheVenue(net::Site& site, const engines::Setting& setting, const Scenario& scenario)
       : site_(site), setting_(setting), tells_(tells_in(scenario)) {}
 
   NodeFactory configure(NodeId self, const Value& config, const Implementation& given) override {
@@ -87,7 +87,7 @@ class CacheVenue final : public live::Venue {
 
  private:
   net::Site& site_;
-  const live::Setting& setting_;
+  const engines::Setting& setting_;
   Tells tells_;
   std::map<Role, std::vector<NodeId>> seats_;
   std::map<NodeId, CacheConfig> configs_;  // of caches
@@ -105,7 +105,7 @@ problem::Problem problem_on_redis() {
 constexpr const char* evicts_otherwise =
     "Redis bounds bytes, not rows, and picks its victims from a sample";
 
-std::vector<live::SetAside> not_played_on_redis() {
+std::vector<engines::SetAside> not_played_on_redis() {
   return {{{"victims", "fashion"}, evicts_otherwise},
           {{"clock"}, "Redis goes by the date of the machine, which dsys does not set"},
           {{"first-rows", "changing-lru", "changing-lfu", "ageing-lru", "ageing-lfu", "lives",
@@ -125,9 +125,9 @@ std::vector<live::SetAside> not_played_on_redis() {
 
 }  // namespace
 
-const live::Engine& engine() {
+const engines::Engine& engine() {
   static const problem::Problem fitted = problem_on_redis();
-  static const live::Engine on_redis{
+  static const engines::Engine on_redis{
       .problem = fitted,
       .takes_endpoints = true,
       .scenarios = {{old_price_scenario()},
@@ -144,7 +144,7 @@ const live::Engine& engine() {
                 {"cache.delete-first", {"CA-S1", "writers"}},
                 {"cache.replica-read", {"CA-S1", "writers"}},
                 {"cache.write-behind-loss", {"CA-S7", "few-writes"}}},
-      .make_venue = live::venue_of<CacheVenue>};
+      .make_venue = engines::venue_of<CacheVenue>};
   return on_redis;
 }
 

@@ -5,6 +5,6 @@
 
 namespace dsys::cache {
 
-const live::Engine& engine();
+const engines::Engine& engine();
 
 }  // namespace dsys::cache

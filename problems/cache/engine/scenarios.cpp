@@ -11,7 +11,7 @@ namespace dsys::cache {
 namespace {
 
 std::vector<std::string_view> safety_and(const std::vector<std::string_view>& others) {
-  return check::ids_of(properties(), check::PropertyKind::always, others);
+  return properties::ids_of(properties(), properties::PropertyKind::always, others);
 }
 
 // Nothing ends or times out while the story is told, even on a busy machine.
@@ -96,7 +96,7 @@ Scenario old_price_scenario() {
           .nodes_min = 2,
           .nodes_max = 2,
           .length = 9s,
-          .link = {.delay = sim::Delay::fixed(1ms)},
+          .link = {.delay = simulator::Delay::fixed(1ms)},
           .script = {"when d1 receives Load say the database answers n1 with version 1",
                      "when d1 sends Loaded to n1 delay-message 2s",
                      "when n1 sends Fill say n1 has the old price at last, and fills it in"},
@@ -113,7 +113,7 @@ Scenario cold_start_scenario() {
       .nodes = 1,
       .nodes_max = 1,
       .length = 14s,
-      .link = {.delay = sim::Delay::fixed(1ms)},
+      .link = {.delay = simulator::Delay::fixed(1ms)},
       .script =
           {"2500ms crash k1", "2800ms restart k1",
            "say Redis has saved nothing: it is empty, and the database bears two loads at once"},
@@ -129,7 +129,7 @@ Scenario one_of_five_scenario() {
           .nodes = 1,
           .nodes_max = 1,
           .length = 4s,
-          .link = {.delay = sim::Delay::fixed(1ms)},
+          .link = {.delay = simulator::Delay::fixed(1ms)},
           .script = {"100ms say c1 reads forty rows, which fill the caches", "1s crash k2",
                      "2100ms say c1 reads the same rows again"},
           .properties = safety_and({"CA-W1", "CA-W2"}),
@@ -145,7 +145,7 @@ Scenario on_call_scenario() {
       .nodes = 2,
       .nodes_max = 6,
       .length = 120s,
-      .link = {.delay = sim::Delay::fixed(1ms)},
+      .link = {.delay = simulator::Delay::fixed(1ms)},
       .script = {"0s say the caches warm up; each user asks 25 times a second", "20s crash k2",
                  "say its reads go to the database: expect the alert CacheSilent", "45s restart k2",
                  "60s drop *->* 100% Invalidate",

@@ -10,7 +10,7 @@
 namespace dsys::cache {
 namespace {
 
-net::Address address_for(net::Site& site, const live::Setting& setting, NodeId seat) {
+net::Address address_for(net::Site& site, const engines::Setting& setting, NodeId seat) {
   if (setting.is_own()) return site.take_address();
   return setting.endpoints[(node_number(seat) - 1) % setting.endpoints.size()];
 }
@@ -29,7 +29,7 @@ std::string version_in(const RedisReply& reply) {
 
 }  // namespace
 
-RedisServer::RedisServer(net::Site& site, const live::Setting& setting, NodeId seat)
+RedisServer::RedisServer(net::Site& site, const engines::Setting& setting, NodeId seat)
     : site_(site),
       setting_(setting),
       seat_(seat),

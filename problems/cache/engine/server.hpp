@@ -18,7 +18,7 @@ class RedisServer {
   static constexpr Duration patience = 10s;
 
   // Of several endpoints the first cache gets the first, and so on in turn.
-  RedisServer(net::Site& site, const live::Setting& setting, NodeId seat);
+  RedisServer(net::Site& site, const engines::Setting& setting, NodeId seat);
 
   // Waits until it serves. Throws ExternalError.
   void open();
@@ -39,7 +39,7 @@ class RedisServer {
   RedisReply ask(const RedisCommand& command);
 
   net::Site& site_;
-  const live::Setting& setting_;
+  const engines::Setting& setting_;
   NodeId seat_;
   RedisClient client_;
   std::string version_;

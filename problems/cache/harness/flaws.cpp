@@ -1,7 +1,7 @@
 #include "problems/cache/harness/parts.hpp"
 
-#include "common/properties/flaw.hpp"
 #include "common/core/hash.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/cache/environment/writing.hpp"
 #include "problems/cache/node.hpp"
 
@@ -23,7 +23,7 @@ constexpr Duration for_ever = 24h * 365;
 
 // Three "replicas", and each writes random values into its own map.
 void invent(const Input& input, Effects& effects) {
-  check::change_sent<GetReply>(effects, [&](GetReply& reply) {
+  properties::change_sent<GetReply>(effects, [&](GetReply& reply) {
     reply.outcome = Outcome::hit;
     reply.row = {1 + mix(static_cast<std::uint64_t>(input.self)) % 1000, true};
     reply.lease = 0;
@@ -36,7 +36,7 @@ constexpr Rules dead_branch{.is_fresh = [](const Copy&, Time) { return true; },
 
 // The program waits for workers that never end, and what stands behind that is never reached.
 void never_answer(const Input& /*input*/, Effects& effects) {
-  check::drop_sent<GetReply>(effects);
+  properties::drop_sent<GetReply>(effects);
 }
 
 constexpr Rules no_bound{.is_full = [](std::size_t, std::size_t) { return false; }};
@@ -69,12 +69,12 @@ struct DeletesFirst {
   void leaves(Effects& effects) {
     bool begins = false;
     for (const Effect& effect : effects) {
-      const auto* const get = check::sent_message<Get>(effect);
+      const auto* const get = properties::sent_message<Get>(effect);
       if (get != nullptr) owners[get->key] = std::get<Send>(effect).to;
-      begins = begins || check::sent_message<Store>(effect) != nullptr;
+      begins = begins || properties::sent_message<Store>(effect) != nullptr;
     }
     std::erase_if(effects, [begins](const Effect& effect) {
-      return !begins && check::sent_message<Invalidate>(effect) != nullptr;
+      return !begins && properties::sent_message<Invalidate>(effect) != nullptr;
     });
   }
 };
@@ -82,7 +82,7 @@ struct DeletesFirst {
 // Writers put the new row into the cache, each when it comes to it.
 void set_on_write(const Input& /*input*/, Effects& effects) {
   for (Effect& effect : effects) {
-    const auto* const told = check::sent_message<Invalidate>(effect);
+    const auto* const told = properties::sent_message<Invalidate>(effect);
     if (told == nullptr) continue;
     const CacheProtocol::Message fill = Fill{told->key, {told->version, true}, 0};
     std::get<Send>(effect).message = fill.shared();
@@ -93,14 +93,14 @@ constexpr Rules no_ttl{
     .lifetime = [](const CacheConfig&, const Row&, Random&) { return for_ever; }};
 
 void load_from_replica(const Input& /*input*/, Effects& effects) {
-  check::change_sent<Load>(effects, [](Load& load) { load.replica = true; });
+  properties::change_sent<Load>(effects, [](Load& load) { load.replica = true; });
 }
 
 // A cache goes by the date; an application keeps its clock.
 NodeFactory expire_by_the_date(NodeFactory node) {
   const bool is_cache =
       dynamic_cast<ValueNode<CacheProtocol, CacheServer>*>(node().get()) != nullptr;
-  return is_cache ? check::by_the_date(std::move(node)) : node;
+  return is_cache ? properties::by_the_date(std::move(node)) : node;
 }
 
 constexpr Rules reused_node{.must_forget = [](Tenure, Tenure) { return false; }};
@@ -150,7 +150,7 @@ constexpr Rules mod_n{.owner_of = [](const hashring::Ring& ring, std::string_vie
 }};
 
 // In the order in which an answer grows: what is there, for how long, which version, and who loads.
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "cache.random-replicas",
      .story = "Each cache writes values of its own into its own map: what a user reads depends on "
               "whom it asks, and the database is never asked.",
@@ -184,7 +184,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
      .story = "The end of a row is a date, and the date goes back by an hour.",
      .exposures = {{"CA-S5", "clock", 1}},
      .detour = expire_by_the_date,
-     .letter = check::any_letter},
+     .letter = properties::any_letter},
     {.id = "cache.lost-invalidate",
      .story = "Rows live until they are told to be invalid, and the message is lost.",
      .exposures = {{"CA-S5", "lost-invalidations", 1}, {"CA-S1", "lost-invalidations", 7}},
@@ -282,7 +282,7 @@ NodeFactory writing_node_of(NodeId /*self*/, const CacheConfig& config, const Ru
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(node_of, reference_rules);
+  return properties::implementation_of(node_of, reference_rules);
 }
 
 std::vector<problem::Alternative> alternatives() {
@@ -298,16 +298,16 @@ std::vector<problem::Alternative> alternatives() {
            .title = "the cache writes into the database, and keeps the row",
            .scenario = "writes",
            .promises = through,
-           .nodes = check::implementation_of(writing_node_of<false>, reference_rules)},
+           .nodes = properties::implementation_of(writing_node_of<false>, reference_rules)},
           {.name = "behind",
            .title = "the cache confirms a write at once, and passes it on later",
            .scenario = "writes",
            .promises = behind,
-           .nodes = check::implementation_of(writing_node_of<true>, reference_rules)}};
+           .nodes = properties::implementation_of(writing_node_of<true>, reference_rules)}};
 }
 
 std::vector<Flaw> flaws() {
-  return check::flaws_of(flaw_rows, node_of, reference_rules);
+  return properties::flaws_of(flaw_rows, node_of, reference_rules);
 }
 
 }  // namespace dsys::cache

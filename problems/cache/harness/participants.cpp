@@ -147,7 +147,7 @@ Cast cast_of(const Implementation& players, unsigned nodes, const Play& play) {
   }
   // Where nobody is under test, faults are drawn for the caches and the applications.
   const bool are_all_given = play.given.caches && play.given.applications;
-  for (sim::Participant& one : cast) {
+  for (simulator::Participant& one : cast) {
     one.is_scripted = are_all_given && node_letter(one.id) != 'k' && node_letter(one.id) != 'a';
   }
   if (play.prober) {

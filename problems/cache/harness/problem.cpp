@@ -1,20 +1,20 @@
 #include "problems/cache/harness/parts.hpp"
 
-#include "problems/cache/commands/metrics.hpp"
 #include "problems/cache/commands/commands.hpp"
+#include "problems/cache/commands/metrics.hpp"
 
 namespace dsys::cache {
 namespace {
 
 // A user's operation is a read or a write, from its sending to the arrival of the answer.
-check::OperationMark mark_operation(const Event& event) {
+properties::OperationMark mark_operation(const Event& event) {
   const bool is_asked =
       message_of<ReadRequest>(event) != nullptr || message_of<WriteRequest>(event) != nullptr;
-  if (event.kind == EventKind::send && is_asked) return check::OperationMark::begins;
+  if (event.kind == EventKind::send && is_asked) return properties::OperationMark::begins;
   const bool is_answered =
       message_of<ReadReply>(event) != nullptr || message_of<WriteReply>(event) != nullptr;
   const bool ends = event.kind == EventKind::deliver && is_answered;
-  return ends ? check::OperationMark::ends : check::OperationMark::none;
+  return ends ? properties::OperationMark::ends : properties::OperationMark::none;
 }
 
 }  // namespace
@@ -32,8 +32,8 @@ const problem::Problem& problem() {
        .engine = "redis",
        .patience = {.long_time = 600ms},
        .alternatives_flag = "--writes",
-       .protocol = bridge::types_of_protocol<CacheProtocol, NextRequest, NextList, Reminder,
-                                             LoadEnd, LogInterval, Given, Committed>,
+       .protocol = node_protocol::types_of_protocol<CacheProtocol, NextRequest, NextList, Reminder,
+                                                    LoadEnd, LogInterval, Given, Committed>,
        .all_types = &types_of<CacheProtocol>(),
        .casting = &casting(),
        .properties = properties(),

@@ -110,7 +110,7 @@ struct OwnCopiesAreYoung {
 
   Reason observe_before(const Event& event) {
     Reason reason = judge(event);
-    if (check::is_crash(event)) latest.erase(event.node);
+    if (properties::is_crash(event)) latest.erase(event.node);
     const auto* const reply = delivered<GetReply>(event);
     if (reply == nullptr || reply->outcome == Outcome::hit) note<Get, GetReply>(event);
     note<Load, Loaded>(event);
@@ -166,7 +166,7 @@ struct TheOwnerHearsFirst {
   Reason observe_before(const Event& event) {
     const CacheConfig* const config = desks.roles.application(event.node);
     if (config == nullptr) return std::nullopt;
-    if (check::is_crash(event)) all.erase(event.node);
+    if (properties::is_crash(event)) all.erase(event.node);
     Telling& telling = all[event.node];
     if (event.kind == EventKind::deliver) telling.silent_since.erase(event.peer);
     if (sent<Get>(event) != nullptr) telling.silent_since.try_emplace(event.peer, event.time);
@@ -242,37 +242,37 @@ struct WritesAreDone {
 
 std::vector<Property> answer_properties() {
   return {
-      check::always<AnswersAreFresh>(
+      properties::always<AnswersAreFresh>(
           {"CA-S1", "Staleness",
            "A user reads a row that was current when it asked, or so long before as agreed.",
            "Bailis et al. 2012"}),
-      check::always<WritesAreInTheDatabase>(
+      properties::always<WritesAreInTheDatabase>(
           {"CA-S7", "Truth", "What a user was told to be written is in the database.", "exercise"}),
-      check::always<OwnCopiesAreYoung>(
+      properties::always<OwnCopiesAreYoung>(
           {"CA-S13", "Own copies",
            "An application answers out of a copy of its own only for a moment after it has asked.",
            "exercise"}),
-      check::always<TheOwnerHearsFirst>(
+      properties::always<TheOwnerHearsFirst>(
           {"CA-S14", "Owner first",
            "A user hears of its write when the owner of the key has confirmed it, or is silent.",
            "exercise"}),
-      check::sometimes<CacheSays<Outcome::hit>>("CA-W1", "a cache has the row",
-                                                "A request is a hit."),
-      check::sometimes<CacheSays<Outcome::load>>("CA-W2", "a row is loaded",
-                                                 "A request is a miss."),
-      check::sometimes<CacheSays<Outcome::wait>>("CA-W3", "somebody waits",
-                                                 "Another loads what somebody wants."),
-      check::sometimes<RowsBecomeInvalid>("CA-W4", "a row becomes invalid",
-                                          "A cache hears of a change."),
-      check::sometimes<UsersAreTurnedAway>("CA-W5", "users are turned away",
-                                           "The database has enough to do."),
-      check::sometimes<WritesAreDone>("CA-W6", "rows are written", "A write is confirmed.")};
+      properties::sometimes<CacheSays<Outcome::hit>>("CA-W1", "a cache has the row",
+                                                     "A request is a hit."),
+      properties::sometimes<CacheSays<Outcome::load>>("CA-W2", "a row is loaded",
+                                                      "A request is a miss."),
+      properties::sometimes<CacheSays<Outcome::wait>>("CA-W3", "somebody waits",
+                                                      "Another loads what somebody wants."),
+      properties::sometimes<RowsBecomeInvalid>("CA-W4", "a row becomes invalid",
+                                               "A cache hears of a change."),
+      properties::sometimes<UsersAreTurnedAway>("CA-W5", "users are turned away",
+                                                "The database has enough to do."),
+      properties::sometimes<WritesAreDone>("CA-W6", "rows are written", "A write is confirmed.")};
 }
 
 std::vector<Property> properties() {
-  return check::in_order({copy_properties(), lease_properties(), room_properties(),
-                          application_properties(), load_properties(), answer_properties(),
-                          progress_properties()});
+  return properties::in_order({copy_properties(), lease_properties(), room_properties(),
+                               application_properties(), load_properties(), answer_properties(),
+                               progress_properties()});
 }
 
 }  // namespace dsys::cache

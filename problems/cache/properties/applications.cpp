@@ -36,7 +36,7 @@ struct AllAgreeOnOwners {
   Reason observe(const Event& event) {
     const CacheConfig* const config = roles.application(event.node);
     if (config == nullptr) return std::nullopt;
-    if (check::is_boot(event)) highest[event.node] = goes_by[event.node] = 0;
+    if (properties::is_boot(event)) highest[event.node] = goes_by[event.node] = 0;
     if (const auto* const list = delivered<SetCaches>(event)) {
       lists[list->version].caches = list->caches;
       ListVersion& told = highest[event.node];
@@ -123,7 +123,7 @@ struct NoCacheIsDrowned {
     }
     return std::nullopt;
   }
-  Reason finish(const check::Ending& /*ending*/) const {
+  Reason finish(const properties::Ending& /*ending*/) const {
     constexpr std::uint64_t enough = 200;
     std::uint64_t all = 0;
     std::uint64_t caches = 0;
@@ -144,12 +144,12 @@ struct NoCacheIsDrowned {
 }  // namespace
 
 std::vector<Property> application_properties() {
-  return {check::always<AllAgreeOnOwners>(
+  return {properties::always<AllAgreeOnOwners>(
               {"CA-S6", "Owners",
                "All applications ask and tell the same cache about a key, and few keys move when a "
                "cache comes or goes.",
                "Karger et al. 1997"}),
-          check::eventually<NoCacheIsDrowned>(
+          properties::eventually<NoCacheIsDrowned>(
               {"CA-Q3", "Hot keys", "No cache gets more than twice the mean of all reads.",
                "exercise"})};
 }

@@ -15,10 +15,10 @@
 
 namespace dsys::cache {
 
-using check::delivered;
-using check::Reason;
-using check::sent;
-using check::value_at;
+using properties::delivered;
+using properties::Reason;
+using properties::sent;
+using properties::value_at;
 
 std::vector<Property> copy_properties();
 std::vector<Property> lease_properties();
@@ -38,7 +38,7 @@ struct Weather {
   bool is_fine = true;
 
   void observe(const Event& event) {
-    if (event.kind == EventKind::fault || check::is_crash(event)) is_fine = false;
+    if (event.kind == EventKind::fault || properties::is_crash(event)) is_fine = false;
   }
   // So many times as long, or as short, a node may take for a time that it measures.
   int slack() const { return is_fine ? 1 : clock_error; }
@@ -113,7 +113,7 @@ struct Ledgers {
   void observe(const Event& event) {
     const CacheConfig* const config = roles.cache(event.node);
     if (config == nullptr) return;
-    if (check::is_crash(event)) all.erase(event.node);
+    if (properties::is_crash(event)) all.erase(event.node);
     Ledger& ledger = all[event.node];
     if (const auto* const get = delivered<Get>(event)) {
       begin_tenure(ledger, get->tenure);

@@ -88,20 +88,20 @@ struct WhatIsThereIsServed {
 
 std::vector<Property> copy_properties() {
   return {
-      check::always<EachReply<NothingComesBack>, check::Searched::yes>(
+      properties::always<EachReply<NothingComesBack>, properties::Searched::yes>(
           {"CA-S2", "No way back",
            "A cache serves nothing older than it has served or heard of, for as long as it must "
            "remember that, and nothing from before it was out of the list.",
            "Nishtala et al. 2013, section 3.2.1"}),
-      check::always<EachReply<NothingOutlivesItsTime>>(
+      properties::always<EachReply<NothingOutlivesItsTime>>(
           {"CA-S5", "Expiry", "A row is served for no longer than its time to live.",
            "memcached, protocol.txt"}),
-      check::always<EachReply<RowsComeFromTheDatabase>>(
+      properties::always<EachReply<RowsComeFromTheDatabase>>(
           {"CA-S8", "Source", "A cache serves only what was filled in with a good lease.",
            "Nishtala et al. 2013, section 3.2.1"}),
-      check::always<EachReply<WhatIsThereIsServed<true>>>(
+      properties::always<EachReply<WhatIsThereIsServed<true>>>(
           {"CA-S10", "Use", "A row that is there, young and valid is served.", "exercise"}),
-      check::always<EachReply<WhatIsThereIsServed<false>>>(
+      properties::always<EachReply<WhatIsThereIsServed<false>>>(
           {"CA-L3", "Absence", "That there is no row is remembered, too, for its own time.",
            "exercise"})};
 }

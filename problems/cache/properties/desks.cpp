@@ -9,7 +9,7 @@ namespace dsys::cache {
 // --- What users want ---
 
 void Wants::observe(const Event& event) {
-  if (check::is_crash(event)) {
+  if (properties::is_crash(event)) {
     all.erase(event.node);
     open.erase(event.node);
   } else if (const auto* const read = delivered<ReadRequest>(event)) {
@@ -140,7 +140,7 @@ void mark_loads(Desk& desk, const std::string& key, bool Loading::*mark) {
 void Desks::observe(const Event& event) {
   const CacheConfig* const config = roles.application(event.node);
   if (config == nullptr) return;
-  if (check::is_crash(event)) all.erase(event.node);
+  if (properties::is_crash(event)) all.erase(event.node);
   const auto [found, is_new] = all.try_emplace(event.node);
   Desk& desk = found->second;
   if (is_new) desk.caches = config->caches;

@@ -112,13 +112,13 @@ struct TheyExpireApart {
 
 std::vector<Property> lease_properties() {
   return {
-      check::always<EachReply<OneLoads>>({"CA-L1", "One loads",
-                                          "Of one key one lease is good at a time.",
-                                          "Nishtala et al. 2013, section 3.2.1"}),
-      check::always<EachReply<SomebodyLoads>>(
+      properties::always<EachReply<OneLoads>>({"CA-L1", "One loads",
+                                               "Of one key one lease is good at a time.",
+                                               "Nishtala et al. 2013, section 3.2.1"}),
+      properties::always<EachReply<SomebodyLoads>>(
           {"CA-S9", "Somebody loads",
            "Who has to wait waits for somebody with a lease, and not for ever.", "exercise"}),
-      check::always<EachReply<TheyExpireApart>>(
+      properties::always<EachReply<TheyExpireApart>>(
           {"CA-Q1", "Spread",
            "Of many rows that were filled in together only some expire together.", "exercise"})};
 }

@@ -163,15 +163,15 @@ struct TheDatabaseIsSpared {
 
 std::vector<Property> load_properties() {
   return {
-      check::always<OneForAll>({"CA-S11", "Coalescing",
-                                "An application loads a key once for all who want it.",
-                                "exercise"}),
-      check::always<CachesAreUsed>(
+      properties::always<OneForAll>({"CA-S11", "Coalescing",
+                                     "An application loads a key once for all who want it.",
+                                     "exercise"}),
+      properties::always<CachesAreUsed>(
           {"CA-S12", "Cache first",
            "An application loads only with a lease, or when a cache does not answer; and what "
            "it has loaded with a lease it fills in, and nothing else.",
            "exercise"}),
-      check::always<TheDatabaseIsSpared>(
+      properties::always<TheDatabaseIsSpared>(
           {"CA-L2", "Overload",
            "An application has only so many loads open, and turns away only who needs one more.",
            "exercise"})};

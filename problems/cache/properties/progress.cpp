@@ -19,7 +19,7 @@ namespace {
 struct EverybodyIsAnswered {
   static constexpr Duration at_once = 20ms;
   static constexpr Duration grace = 100ms;
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Roles& roles;
   const Wants& wants;
   // What a cache under test owes, and to whom.
@@ -30,7 +30,7 @@ struct EverybodyIsAnswered {
 
   Reason observe(const Event& event) {
     if (event.kind == EventKind::timer) return judge(event.time);
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       const auto is_its = [&](const auto& one) { return std::get<0>(one.first) == event.node; };
       erase_if(gets, is_its);
       erase_if(changes, is_its);
@@ -57,7 +57,7 @@ struct EverybodyIsAnswered {
       if (is_answer) changes.erase(open);
     }
   }
-  Reason finish(const check::Ending& ending) { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) { return judge(ending.time); }
 
   Duration waits_for() const {
     Duration longest = gets.empty() && changes.empty() ? Duration{} : at_once;
@@ -125,7 +125,7 @@ struct WaitsEnd {
     // Enough for a slow clock, or for one who looks only now and then what is due.
     Duration allowed() const { return 3 * agreed + 50ms; }
   };
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Desks& desks;
   const Wants& wants;
   Map<std::pair<NodeId, std::string>, Wait> waits{};
@@ -146,7 +146,7 @@ struct WaitsEnd {
     }
     return std::nullopt;
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
 
   Duration waits_for() const {
     Duration longest{};
@@ -182,9 +182,9 @@ struct WaitsEnd {
 
 std::vector<Property> progress_properties() {
   return {
-      check::eventually<EverybodyIsAnswered>(
+      properties::eventually<EverybodyIsAnswered>(
           {"CA-L4", "An answer", "Whoever asks is answered, whoever else is silent.", "exercise"}),
-      check::eventually<WaitsEnd>(
+      properties::eventually<WaitsEnd>(
           {"CA-L5", "Short waits",
            "An application waits for a cache, or for another's load, about as long as agreed.",
            "exercise"})};

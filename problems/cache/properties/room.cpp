@@ -30,7 +30,7 @@ struct ThereIsRoom {
   Map<NodeId, Set<std::string>> served{};
 
   Reason observe(const Event& event) {
-    if (check::is_crash(event) || delivered<Fill>(event) != nullptr) served.erase(event.node);
+    if (properties::is_crash(event) || delivered<Fill>(event) != nullptr) served.erase(event.node);
     const auto* const reply = sent<GetReply>(event);
     if (reply == nullptr || reply->outcome != Outcome::hit) return std::nullopt;
     const CacheConfig* const config = roles.cache(event.node);
@@ -109,7 +109,7 @@ struct TheRightOneGoes {
   Reason observe(const Event& event) {
     const CacheConfig* const config = ledgers.roles.cache(event.node);
     if (config == nullptr || config->capacity == 0) return std::nullopt;
-    if (check::is_crash(event)) all.erase(event.node);
+    if (properties::is_crash(event)) all.erase(event.node);
     Shadows& shadows = all.try_emplace(event.node, 1).first->second;
     const Ledger& ledger = value_at(ledgers.all, event.node);
     if (ledger.tenure > std::exchange(tenures[event.node], ledger.tenure)) forget(shadows);
@@ -201,10 +201,10 @@ struct TheRightOneGoes {
 }  // namespace
 
 std::vector<Property> room_properties() {
-  return {check::always<ThereIsRoom>({"CA-S3", "Capacity",
-                                      "A cache never has more rows than it has room for.",
-                                      "Redis, maxmemory"}),
-          check::always<TheRightOneGoes>(
+  return {properties::always<ThereIsRoom>({"CA-S3", "Capacity",
+                                           "A cache never has more rows than it has room for.",
+                                           "Redis, maxmemory"}),
+          properties::always<TheRightOneGoes>(
               {"CA-S4", "Victim",
                "When a cache is full the policy says who goes: the least recently, or the least "
                "frequently used.",

@@ -23,7 +23,7 @@ namespace {
 
 using problem::last_value;
 using problem::OwnValues;
-using screen::Terminal;
+using terminal::Terminal;
 
 constexpr Time split_at = 1s;
 constexpr Time heal_at = 5s;
@@ -114,14 +114,14 @@ Column played(Mode mode, const Question& question) {
                           .look_for = "",
                           .nodes = question.replicas,
                           .length = 8s,
-                          .link = {.delay = sim::Delay::fixed(question.delay)},
+                          .link = {.delay = simulator::Delay::fixed(question.delay)},
                           .cast = [](const Implementation& players, unsigned nodes) {
                             return cast_of(players, nodes,
                                            {.clients = {speaker(c1, node_id('n', 1)),
                                                         speaker(c2, node_id('n', nodes))}});
                           }};
   Notebook notebook;
-  const check::RunResult result =
+  const properties::RunResult result =
       problem().run(scenario, replicas, problem::properties_named(problem().properties, {"CP-S1"}),
                     {.seed = question.seed,
                      .script = {{fmt::format("{} split {}", to_string(split_at), sides),
@@ -150,19 +150,19 @@ Number current_value(const Column& column, std::size_t line) {
 
 struct Cell {
   std::string text;
-  screen::Style style = screen::Style::plain;
+  terminal::Style style = terminal::Style::plain;
 };
 
 Cell answer_cell(const Column& column, std::size_t line) {
   const Answered& answer = column.answers[line].answered;
   if (answer.outcome != Outcome::done) {
-    return {std::string(enumerator_name(answer.outcome)), screen::Style::fault};
+    return {std::string(enumerator_name(answer.outcome)), terminal::Style::fault};
   }
   if (lines.at(line).action == Action::put) return {"done"};
   const std::string values = fmt::format("{}", fmt::join(answer.values, " and "));
   const bool is_old = std::find(answer.values.begin(), answer.values.end(),
                                 current_value(column, line)) == answer.values.end();
-  if (is_old) return {values + ", an old value", screen::Style::bad};
+  if (is_old) return {values + ", an old value", terminal::Style::bad};
   return {answer.values.size() > 1 ? values + ": which?" : values};
 }
 
@@ -199,7 +199,7 @@ void print(const Question& question, const std::vector<Column>& columns, Termina
     terminal.line(line.substr(0, line.find_last_not_of(' ') + 1));
   };
   const auto headline = [&](Time time, std::string_view text) {
-    terminal.line(terminal.styled(screen::Style::fault,
+    terminal.line(terminal.styled(terminal::Style::fault,
                                   fmt::format("  {:>5}  {}", seconds_text(time), text)));
   };
   terminal.paragraph(fmt::format(

@@ -67,16 +67,16 @@ void answer_with_an_error(const Input& input, Effects& effects) {
 }
 
 void wait_for_ever(const Input& /*input*/, Effects& effects) {
-  check::drop_set<RequestTimeout>(effects);
+  properties::drop_set<RequestTimeout>(effects);
 }
 
 void never_tell_others(const Input& /*input*/, Effects& effects) {
-  check::drop_sent<Digest>(effects);
+  properties::drop_sent<Digest>(effects);
 }
 
 // What was taken out leaves nothing behind, and the others still have it.
 void tell_of_the_item(const Input& /*input*/, Effects& effects) {
-  check::change_sent<Updates>(effects, [](Updates& told) {
+  properties::change_sent<Updates>(effects, [](Updates& told) {
     for (Update& one : told.updates) {
       if (one.action == Action::remove) one.action = Action::add;
     }
@@ -92,7 +92,7 @@ struct Asked {
   template <typename Visit>
   void for_each_done(const Effects& effects, Visit visit) {
     for (const Effect& effect : effects) {
-      const auto* const reply = check::sent_message<Reply>(effect);
+      const auto* const reply = properties::sent_message<Reply>(effect);
       const bool is_done = reply != nullptr && reply->outcome == Outcome::done;
       if (is_done) visit(last[std::get<Send>(effect).to], *reply);
     }
@@ -163,7 +163,7 @@ struct StaysClosed {
   }
   void leaves(Effects& effects) {
     for (const Effect& effect : effects) {
-      const auto* const reply = check::sent_message<Reply>(effect);
+      const auto* const reply = properties::sent_message<Reply>(effect);
       is_closed = is_closed || (reply != nullptr && reply->outcome != Outcome::done);
     }
   }
@@ -190,7 +190,7 @@ struct StoresSums {
 
 // In the order in which the answer grows: what the letters mean, majorities, honest answers, the
 // disk; then what becomes of answers that were given apart.
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "cap.error-is-available",
      .story =
          "\"Available means that every request gets a response\": each gets an error, at once.",
@@ -252,7 +252,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
      .story = "\"Done\" is said first, and written down afterwards.",
      .exposures = {{"CP-S1", "dark", 1}, {"CP-S6", "receipt", 1}, {"CP-S5", "receipt", 1}},
      .exploration = "lost-power",
-     .bend = check::sync_last},
+     .bend = properties::sync_last},
     {.id = "cap.no-merge",
      .story = "Replicas that went on alone never tell each other what they did.",
      .exposures = {{"CP-S4", "cart", 1}, {"CP-S5", "cart", 1}},
@@ -285,11 +285,11 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(replica_of, reference_rules);
+  return properties::implementation_of(replica_of, reference_rules);
 }
 
 std::vector<Flaw> flaws() {
-  return check::flaws_of(flaw_rows, replica_of, reference_rules);
+  return properties::flaws_of(flaw_rows, replica_of, reference_rules);
 }
 
 }  // namespace dsys::cap

@@ -17,14 +17,14 @@ const problem::Problem& problem() {
        .role = "replica",
        .patience = {.long_time = 1'200ms},
        // A replica's: what clients set and emit is left out.
-       .protocol = bridge::types_of_protocol<StoreProtocol, NextRequest, GiveUp, Connected,
-                                             Requested, Answered>,
+       .protocol = node_protocol::types_of_protocol<StoreProtocol, NextRequest, GiveUp, Connected,
+                                                    Requested, Answered>,
        .all_types = &types_of<StoreProtocol>(),
        .casting = &casting(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),
-       .mark_operation = check::between<Requested, Answered>,
+       .mark_operation = properties::between<Requested, Answered>,
        .own_demo = sides_demo()});
   return whole;
 }

@@ -32,7 +32,7 @@ struct Knowledge {
       const Update& one = accepted->update;
       if (one.origin == event.node) counts[event.node][one.origin] = one.number;
     }
-    const auto* const told = check::delivered<Updates>(event);
+    const auto* const told = properties::delivered<Updates>(event);
     if (told == nullptr) return;
     for (const Update& one : told->updates) {
       std::uint64_t& count = counts[event.node][one.origin];
@@ -66,7 +66,7 @@ struct Open {
     closed = close(event);
     if (is_crash(event)) at.erase(event.node);
     if (closed || is_crash(event)) find_oldest();
-    const auto* const request = check::delivered<Request>(event);
+    const auto* const request = properties::delivered<Request>(event);
     if (request != nullptr) {
       Call& latest = last[{event.node, event.peer}];
       const bool is_new = latest < request->call;  // else it came twice
@@ -96,7 +96,7 @@ struct Open {
   }
   // The request that this event answers; it is open no more.
   std::optional<One> close(const Event& event) {
-    const auto* const reply = check::sent<Reply>(event);
+    const auto* const reply = properties::sent<Reply>(event);
     if (reply == nullptr) return std::nullopt;
     std::vector<One>& all = at[event.node];
     const auto found = std::find_if(all.begin(), all.end(), [&](const One& one) {
@@ -138,7 +138,7 @@ struct EveryReplicaAnswers {
                        closed->request.call, closed->client,
                        enumerator_name(message_of<Reply>(event)->outcome));
   }
-  Reason finish(const check::Ending& ending) const {
+  Reason finish(const properties::Ending& ending) const {
     return promise.is(Mode::available) ? open.find_overdue(ending.time, at_once) : std::nullopt;
   }
   Duration waits_for() const {
@@ -159,7 +159,7 @@ struct NobodyWaitsForEver {
         event.kind == EventKind::fault && event.text.find("clock") != std::string_view::npos;
     if (tells_of_clock) most = in_slow_time;
   }
-  Reason finish(const check::Ending& ending) const {
+  Reason finish(const properties::Ending& ending) const {
     return promise.is(Mode::consistent) ? open.find_overdue(ending.time, most) : std::nullopt;
   }
   Duration waits_for() const {
@@ -266,7 +266,7 @@ Reason answer_text(NodeId client, const Answered& one, Outcome outcome) {
 struct ReplicasExchange {
   static constexpr std::array heeds{EventKind::deliver};
   static Reason observe(const Event& event) {
-    const auto* const updates = check::delivered<Updates>(event);
+    const auto* const updates = properties::delivered<Updates>(event);
     if (updates == nullptr || updates->updates.empty()) return std::nullopt;
     return fmt::format("{} hears from {}", event.node, event.peer);
   }
@@ -276,46 +276,46 @@ struct ReplicasExchange {
 
 std::vector<Property> availability_properties() {
   return {
-      check::eventually<EveryReplicaAnswers>(
+      properties::eventually<EveryReplicaAnswers>(
           {"CP-L1", "Availability",
            "Every request that reaches a working replica of an available store is done at once, "
            "whomever that replica hears.",
            "Gilbert and Lynch 2002"}),
-      check::eventually<NobodyIsRefusedInVain<false>>(
+      properties::eventually<NobodyIsRefusedInVain<false>>(
           {"CP-L2", "Majorities serve",
            "Who asks a replica of a consistent store that reaches a majority is not refused.",
            "Attiya, Bar-Noy and Dolev 1995"}),
-      check::eventually<NobodyIsRefusedInVain<true>>(
+      properties::eventually<NobodyIsRefusedInVain<true>>(
           {"CP-L3", "Minorities come back",
            "A replica that had to refuse serves again once it reaches a majority, without "
            "anybody's "
            "help.",
            "the exercise"}),
-      check::eventually<NobodyWaitsForEver>(
+      properties::eventually<NobodyWaitsForEver>(
           {"CP-L4", "Nobody waits for ever",
            "Every request that reaches a working replica of a consistent store has an answer in "
            "time, if only \"unavailable\" or \"unknown\".",
            "the exercise"}),
-      check::seen<Answered>("CP-W1", "requests are done", "A client is told: done.",
-                            [](NodeId client, const Answered& one) {
-                              return answer_text(client, one, Outcome::done);
-                            }),
-      check::seen<Answered>("CP-W2", "requests are refused", "A client is told: unavailable.",
-                            [](NodeId client, const Answered& one) {
-                              return answer_text(client, one, Outcome::unavailable);
-                            }),
-      check::seen<Answered>("CP-W3", "an outcome is unknown",
-                            "A client does not know whether it was done.",
-                            [](NodeId client, const Answered& one) {
-                              return answer_text(client, one, Outcome::unknown);
-                            }),
-      check::sometimes<ReplicasExchange>("CP-W4", "replicas exchange updates",
-                                         "One hears from another what was done there.")};
+      properties::seen<Answered>("CP-W1", "requests are done", "A client is told: done.",
+                                 [](NodeId client, const Answered& one) {
+                                   return answer_text(client, one, Outcome::done);
+                                 }),
+      properties::seen<Answered>("CP-W2", "requests are refused", "A client is told: unavailable.",
+                                 [](NodeId client, const Answered& one) {
+                                   return answer_text(client, one, Outcome::unavailable);
+                                 }),
+      properties::seen<Answered>("CP-W3", "an outcome is unknown",
+                                 "A client does not know whether it was done.",
+                                 [](NodeId client, const Answered& one) {
+                                   return answer_text(client, one, Outcome::unknown);
+                                 }),
+      properties::sometimes<ReplicasExchange>("CP-W4", "replicas exchange updates",
+                                              "One hears from another what was done there.")};
 }
 
 std::vector<Property> properties() {
-  return check::in_order({consistency_properties(), copy_properties(), availability_properties(),
-                          merging_properties()});
+  return properties::in_order({consistency_properties(), copy_properties(),
+                               availability_properties(), merging_properties()});
 }
 
 }  // namespace dsys::cap

@@ -17,10 +17,10 @@
 
 namespace dsys::cap {
 
-using check::Calm;
-using check::is_crash;
-using check::Reason;
-using check::value_at;
+using properties::Calm;
+using properties::is_crash;
+using properties::Reason;
+using properties::value_at;
 
 std::vector<Property> consistency_properties();   // what answers must say
 std::vector<Property> copy_properties();          // what replicas do with copies
@@ -52,14 +52,14 @@ struct Requests {
   Map<std::pair<NodeId, NodeId>, Request> last;  // by replica and client
 
   void observe(const Event& event) {
-    const auto* const request = check::delivered<Request>(event);
+    const auto* const request = properties::delivered<Request>(event);
     if (request == nullptr) return;
     Request& known = last[{event.node, event.peer}];
     if (known.call <= request->call) known = *request;  // else it is a late copy of an old one
   }
   // The one to which this event sends the answer `done`.
   const Request* done_by(const Event& event) const {
-    const auto* const reply = check::sent<Reply>(event);
+    const auto* const reply = properties::sent<Reply>(event);
     if (reply == nullptr || reply->outcome != Outcome::done) return nullptr;
     const auto found = last.find({event.node, event.peer});
     return found != last.end() && found->second.call == reply->call ? &found->second : nullptr;

@@ -213,7 +213,7 @@ struct Disks {
 
   void observe(const Event& event) {
     if (!is_under_test(event.node)) return;
-    if (const auto* const store = check::sent<Store>(event)) learn(store->key, store->copy);
+    if (const auto* const store = properties::sent<Store>(event)) learn(store->key, store->copy);
     if (event.record != nullptr) all[event.node].pending.emplace_back(SharedValue(event.record));
     if (event.kind == EventKind::power_loss) all[event.node].pending.clear();
     if (event.kind != EventKind::sync) return;
@@ -348,10 +348,10 @@ struct OnlyWhatWasSentIsUnknown {
   Set<std::pair<NodeId, Call>> sent_out;
 
   Reason observe(const Event& event) {
-    if (const auto* const store = check::sent<Store>(event)) {
+    if (const auto* const store = properties::sent<Store>(event)) {
       sent_out.insert({store->client, store->call});
     }
-    const auto* const reply = check::sent<Reply>(event);
+    const auto* const reply = properties::sent<Reply>(event);
     if (reply == nullptr || reply->outcome != Outcome::unknown) return std::nullopt;
     const bool reads = value_at(requests.last, {event.node, event.peer}).action == Action::get;
     if (!reads && sent_out.contains({event.peer, reply->call})) return std::nullopt;
@@ -364,30 +364,30 @@ struct OnlyWhatWasSentIsUnknown {
 }  // namespace
 
 std::vector<Property> consistency_properties() {
-  using check::Searched;
+  using properties::Searched;
   return {
-      check::always<ClientsSeeOneCopy, Searched::yes>(
+      properties::always<ClientsSeeOneCopy, Searched::yes>(
           {"CP-S1", "Linearizability",
            "What clients of a consistent store see could have happened on one copy, one request at "
            "a time, each between its sending and its answer.",
            "Gilbert and Lynch 2002; Herlihy and Wing 1990"}),
-      check::always<WhatWasRefusedIsNeverSeen, Searched::yes>(
+      properties::always<WhatWasRefusedIsNeverSeen, Searched::yes>(
           {"CP-S2", "Honest answers",
            "Of what a client was told not to be done, nobody ever sees anything: what may have "
            "been "
            "done is unknown.",
            "the exercise"}),
-      check::always<DisksComeFirst>(
+      properties::always<DisksComeFirst>(
           {"CP-S6", "Disks come first",
            "What a replica tells others that it has, and a client that it has done, is on its "
            "disk.",
            "the exercise"}),
-      check::always<MajoritiesHaveIt>(
+      properties::always<MajoritiesHaveIt>(
           {"CP-S7", "A majority has it",
            "A client of a consistent store hears of a value, or that its own is stored, only "
            "when the disks of a majority have that or a newer one.",
            "Attiya, Bar-Noy and Dolev 1995"}),
-      check::always<OnlyWhatWasSentIsUnknown>(
+      properties::always<OnlyWhatWasSentIsUnknown>(
           {"CP-S8", "No needless doubt",
            "Only a write whose new value was sent out is unknown: of all else a replica knows that "
            "it was not done.",

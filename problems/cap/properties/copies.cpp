@@ -34,9 +34,9 @@ struct MajoritiesHaveHeardOfIt {
 
   Reason observe(const Event& event) {
     if (!promise.is(Mode::consistent)) return std::nullopt;
-    if (const auto* const query = check::sent<Query>(event)) {
+    if (const auto* const query = properties::sent<Query>(event)) {
       queried[{query->client, query->call}] = query->key;
-    } else if (const auto* const reply = check::delivered<QueryReply>(event)) {
+    } else if (const auto* const reply = properties::delivered<QueryReply>(event)) {
       learn(event.node, queried[{reply->client, reply->call}], reply->copy);
     } else if (const auto* const store = message_of<Store>(event)) {
       learn(event.node, store->key, store->copy);
@@ -88,21 +88,21 @@ struct StampsDecide {
   Set<std::pair<NodeId, Call>> answered;
 
   Reason observe(const Event& event) {
-    if (const auto* const store = check::delivered<Store>(event)) {
+    if (const auto* const store = properties::delivered<Store>(event)) {
       to_store.try_emplace({event.node, store->client, store->call}, store->key, store->copy.stamp);
-    } else if (const auto* const query = check::delivered<Query>(event)) {
+    } else if (const auto* const query = properties::delivered<Query>(event)) {
       least.try_emplace({event.node, query->client, query->call}, query->key,
                         confirmed[{event.node, query->key}]);
-    } else if (const auto* const receipt = check::sent<StoreReply>(event)) {
+    } else if (const auto* const receipt = properties::sent<StoreReply>(event)) {
       const KeyStamp& one = value_at(to_store, {event.node, receipt->client, receipt->call});
       Stamp& known = confirmed[{event.node, one.first}];
       known = std::max(known, one.second);
-    } else if (const auto* const reply = check::sent<QueryReply>(event)) {
+    } else if (const auto* const reply = properties::sent<QueryReply>(event)) {
       return judge_copy(event, *reply);
-    } else if (const auto* const answer = check::sent<Reply>(event)) {
+    } else if (const auto* const answer = properties::sent<Reply>(event)) {
       answered.insert({event.peer, answer->call});
     }
-    const auto* const sent = check::sent<Store>(event);
+    const auto* const sent = properties::sent<Store>(event);
     return sent == nullptr ? std::nullopt : judge_new_stamp(event.node, *sent);
   }
 
@@ -136,12 +136,12 @@ struct StampsDecide {
 }  // namespace
 
 std::vector<Property> copy_properties() {
-  return {check::always<MajoritiesHaveHeardOfIt>(
+  return {properties::always<MajoritiesHaveHeardOfIt>(
               {"CP-S9", "A majority has heard of it",
                "A client of a consistent store hears of a value, or that its own is stored, only "
                "when that or a newer one has reached a majority of those who keep copies.",
                "Attiya, Bar-Noy and Dolev 1995"}),
-          check::always<StampsDecide>(
+          properties::always<StampsDecide>(
               {"CP-S10", "The largest stamp stays",
                "A write gets one stamp, with its own client and call, and a replica never tells of "
                "a copy that is older than one that it has confirmed.",

@@ -40,7 +40,7 @@ struct Changes {
   Map<std::pair<NodeId, NodeId>, Map<std::pair<std::string, Number>, Time>> heard;
 
   void observe(const Event& event) {
-    if (const auto* const updates = check::delivered<Updates>(event)) {
+    if (const auto* const updates = properties::delivered<Updates>(event)) {
       for (const Update& one : updates->updates) {
         if (one.action != Action::remove) hear(event, one);
       }
@@ -211,7 +211,7 @@ struct NobodyIsAnsweredTooSoon {
   Map<std::pair<NodeId, NodeId>, std::uint64_t> highest;  // number, by replica and origin
 
   Reason observe(const Event& event) {
-    if (const auto* const told = check::delivered<Updates>(event)) {
+    if (const auto* const told = properties::delivered<Updates>(event)) {
       for (const Update& one : told->updates) {
         std::uint64_t& number = highest[{event.node, one.origin}];
         number = std::max(number, one.number);
@@ -294,7 +294,7 @@ struct VoidElsewhere {
       known.erase(event.node);
       known_then.clear();
     }
-    if (const auto* const reply = check::sent<Reply>(event)) see_shown(event, *reply);
+    if (const auto* const reply = properties::sent<Reply>(event)) see_shown(event, *reply);
     const auto* const requested = output_of<Requested>(event);
     if (requested != nullptr && requested->action != Action::get) {
       if (reads.is_late(event.time) && reads.are_all_up()) tell_everybody(event.time);
@@ -380,22 +380,22 @@ struct NothingIsLost {
 
 std::vector<Property> merging_properties() {
   return {
-      check::always<ClientsNeverGoBack, check::Searched::yes>(
+      properties::always<ClientsNeverGoBack, properties::Searched::yes>(
           {"CP-S3", "Sessions",
            "A client of an available store finds what it has written and what it has read "
            "before, wherever it asks.",
            "Terry et al. 1994"}),
-      check::always<ReplicasBecomeEqual>(
+      properties::always<ReplicasBecomeEqual>(
           {"CP-S4", "Convergence",
            "When updates stop and the network is whole, all replicas of an available store give "
            "the same answers.",
            "Shapiro et al. 2011"}),
-      check::always<NothingIsLost>(
+      properties::always<NothingIsLost>(
           {"CP-S5", "Nothing is lost",
            "What an available store has done is there in the end, unless a later change that "
            "knew it has replaced it; and what was replaced does not come back.",
            "Shapiro et al. 2011"}),
-      check::always<NobodyIsAnsweredTooSoon>(
+      properties::always<NobodyIsAnsweredTooSoon>(
           {"CP-S11", "No answer too soon",
            "A replica of an available store answers a request only when it has heard of every "
            "update that the client has seen.",

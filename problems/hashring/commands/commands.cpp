@@ -76,7 +76,7 @@ void read_files(const problem::OwnValues& values, Exhibit& exhibit) {
   const table::Wish wish{.use = table::Use::keys,
                          .columns = table::columns_named(last_value(values, "columns", "")),
                          .separator = table::separator_named(last_value(values, "separator", ""))};
-  screen::ProgressBar progress("hashring");
+  terminal::ProgressBar progress("hashring");
   std::vector<std::string>& keys = exhibit.measured;
   std::size_t bytes = 0;
   table::Layout before;

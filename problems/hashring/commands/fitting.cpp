@@ -23,7 +23,7 @@ std::size_t columns_of_letter(std::string_view letter) {
   return is_wide ? 2 : 1;
 }
 
-std::vector<Glyph> glyphs_of(std::string_view text, const screen::Terminal& terminal) {
+std::vector<Glyph> glyphs_of(std::string_view text, const terminal::Terminal& terminal) {
   const bool has_ascii_only = terminal.height() && !terminal.unicode();
   std::vector<Glyph> glyphs;
   while (!text.empty()) {
@@ -39,13 +39,13 @@ std::vector<Glyph> glyphs_of(std::string_view text, const screen::Terminal& term
 
 }  // namespace
 
-std::size_t columns_taken(std::string_view text, const screen::Terminal& terminal) {
+std::size_t columns_taken(std::string_view text, const terminal::Terminal& terminal) {
   std::size_t columns = 0;
   for (const Glyph& glyph : glyphs_of(text, terminal)) columns += glyph.columns;
   return columns;
 }
 
-std::string fitted(std::string_view text, std::size_t columns, const screen::Terminal& terminal) {
+std::string fitted(std::string_view text, std::size_t columns, const terminal::Terminal& terminal) {
   const std::string_view end = columns_taken(text, terminal) > columns ? "~" : "";
   std::size_t room = columns - end.size();
   std::string out;

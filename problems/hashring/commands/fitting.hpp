@@ -13,9 +13,9 @@ namespace dsys::hashring {
 
 // A control character is shown as ?, and so is a letter that the screen cannot show. A file or a
 // pipe gets all letters.
-std::size_t columns_taken(std::string_view text, const screen::Terminal& terminal);
+std::size_t columns_taken(std::string_view text, const terminal::Terminal& terminal);
 // Filled up with blanks, or cut with a ~. At least one column.
-std::string fitted(std::string_view text, std::size_t columns, const screen::Terminal& terminal);
+std::string fitted(std::string_view text, std::size_t columns, const terminal::Terminal& terminal);
 
 // Draws all rows of a short table; of a long one those at both ends and the notable ones. Returns
 // how many it has left out.

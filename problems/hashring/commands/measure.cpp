@@ -59,7 +59,7 @@ class KeyWalk {
   std::span<const std::string> keys_;
   std::size_t walks_;
   std::size_t walk_ = 0;
-  screen::ProgressBar progress_{"hashring"};
+  terminal::ProgressBar progress_{"hashring"};
 };
 
 std::vector<std::uint64_t> keys_on_members(const Exhibit& exhibit, KeyWalk& walk,

@@ -18,8 +18,8 @@
 namespace dsys::hashring {
 namespace {
 
-using screen::Style;
-using screen::Terminal;
+using terminal::Style;
+using terminal::Terminal;
 
 constexpr std::size_t width_max = 100;
 constexpr std::string_view letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
@@ -101,14 +101,14 @@ std::size_t place_of(const Exhibit& exhibit, std::string_view name) {
 }
 
 std::string coloured(const Exhibit& exhibit, std::string_view name, const Terminal& terminal) {
-  return screen::in_own_colour(terminal, place_of(exhibit, name), name);
+  return terminal::in_own_colour(terminal, place_of(exhibit, name), name);
 }
 
 std::string coloured_letters(std::string_view circle, const Terminal& terminal) {
   std::string out;
   for (const char letter : circle) {
     const std::string text(1, letter);
-    out += letter == '.' ? text : screen::in_own_colour(terminal, letters.find(letter), text);
+    out += letter == '.' ? text : terminal::in_own_colour(terminal, letters.find(letter), text);
   }
   return out;
 }
@@ -203,8 +203,9 @@ void draw_share(const Exhibit& exhibit, const NodeFigures& node, std::size_t pla
   const std::size_t columns = width_of(terminal) - 48;
   terminal.line(fmt::format(
       "  {}{} {} {:>6} {:>5.2f}x{}",
-      screen::in_own_colour(terminal, place, fmt::format("{} {:<11}", letter, node.member.name)),
-      points, screen::in_own_colour(terminal, place, bar(node.share / largest, columns, terminal)),
+      terminal::in_own_colour(terminal, place, fmt::format("{} {:<11}", letter, node.member.name)),
+      points,
+      terminal::in_own_colour(terminal, place, bar(node.share / largest, columns, terminal)),
       percent(node.share), node.share / node.fair, weight));
 }
 

@@ -13,7 +13,7 @@
 
 namespace dsys::hashring {
 
-void show(const Exhibit& exhibit, screen::Terminal& terminal);
-void show_json(const Exhibit& exhibit, screen::Terminal& terminal);
+void show(const Exhibit& exhibit, terminal::Terminal& terminal);
+void show_json(const Exhibit& exhibit, terminal::Terminal& terminal);
 
 }  // namespace dsys::hashring

@@ -2,9 +2,9 @@
 // every run of its scenario.
 #include "problems/hashring/harness/parts.hpp"
 
-#include "common/properties/flaw.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/hash.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/hashring/node.hpp"
 
 #include <algorithm>
@@ -175,8 +175,8 @@ void forget_syncs(const Input&, Effects& effects) {
 }
 
 void forget_versions(const Input&, Effects& effects) {
-  check::change_written<Joined>(effects, [](Joined& joined) { joined.version = 0; });
-  check::change_written<Left>(effects, [](Left& left) { left.version = 0; });
+  properties::change_written<Joined>(effects, [](Joined& joined) { joined.version = 0; });
+  properties::change_written<Left>(effects, [](Left& left) { left.version = 0; });
 }
 
 // A change that finds its work done is not confirmed.
@@ -190,7 +190,7 @@ void keep_silent(const Input& input, Effects& effects) {
 }
 
 // In the order in which an answer grows: the question bank's, lookups, names, leaves, copies, load.
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "ring.mod-xor",
      .story =
          "`h % 2^32` is meant as a modulus, but `^` is XOR: every hash becomes 32 or 33, and the "
@@ -334,7 +334,7 @@ NodeFactory node_of(NodeId /*self*/, const Setup& setup, const Rules& rules) {
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(node_of, reference_rules);
+  return properties::implementation_of(node_of, reference_rules);
 }
 
 const Rules& rules_of(std::string_view flaw) {
@@ -345,7 +345,7 @@ const Rules& rules_of(std::string_view flaw) {
 }
 
 std::vector<Flaw> flaws() {
-  return check::flaws_of(flaw_rows, node_of, reference_rules);
+  return properties::flaws_of(flaw_rows, node_of, reference_rules);
 }
 
 }  // namespace dsys::hashring

@@ -10,18 +10,18 @@ namespace dsys::hashring {
 
 namespace {
 
-void show_exhibit(const problem::OwnValues& values, bool json, screen::Terminal& terminal) {
+void show_exhibit(const problem::OwnValues& values, bool json, terminal::Terminal& terminal) {
   const Exhibit exhibit = read_exhibit(values);
   for (const std::string& account : exhibit.accounts) table::tell(account);
   return json ? show_json(exhibit, terminal) : show(exhibit, terminal);
 }
 
 // A client's operation is a question, from its sending to the arrival of the answer.
-check::OperationMark mark_operation(const Event& event) {
+properties::OperationMark mark_operation(const Event& event) {
   const bool is_client = !is_under_test(event.node);
-  if (is_client && event.kind == EventKind::send) return check::OperationMark::begins;
-  if (is_client && event.kind == EventKind::deliver) return check::OperationMark::ends;
-  return check::OperationMark::none;
+  if (is_client && event.kind == EventKind::send) return properties::OperationMark::begins;
+  if (is_client && event.kind == EventKind::deliver) return properties::OperationMark::ends;
+  return properties::OperationMark::none;
 }
 
 }  // namespace
@@ -40,8 +40,8 @@ const problem::Problem& problem() {
        .role = "node",
        .patience = {.long_time = 500ms},
        // A node's: timers and outputs of those who ask are left out.
-       .protocol =
-           bridge::types_of_protocol<RingProtocol, NextQuestion, AnswerTimeout, Given, Finished>,
+       .protocol = node_protocol::types_of_protocol<RingProtocol, NextQuestion, AnswerTimeout,
+                                                    Given, Finished>,
        .all_types = &types_of<RingProtocol>(),
        .casting = &casting(),
        .properties = properties(),

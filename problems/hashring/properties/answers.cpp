@@ -138,7 +138,7 @@ struct AcceptedIsOnDisk {
     Disk& disk = disks[event.node];
     if (event.kind == EventKind::power_loss) disk.written = disk.synced;
     if (event.kind == EventKind::sync) disk.synced = disk.written;
-    if (event.kind == EventKind::deliver || check::is_boot(event)) disk.news.reset();
+    if (event.kind == EventKind::deliver || properties::is_boot(event)) disk.news.reset();
     if (event.kind == EventKind::write) observe_write(disk, record_of<Stored>(event));
     const auto [put, reply] = asked.answered<Put, PutReply>(event);
     if (put == nullptr) return std::nullopt;
@@ -188,7 +188,7 @@ struct EachQuestionIsAnswered {
     return event.kind == EventKind::send ? judge(event) : std::nullopt;
   }
 
-  Reason finish(const check::Ending& /*ending*/) const {
+  Reason finish(const properties::Ending& /*ending*/) const {
     for (const auto& [node, one] : open) {
       if (auto reason = unanswered(node)) return reason;
     }
@@ -266,27 +266,27 @@ struct EachQuestionIsAnswered {
 
 std::vector<Property> answer_properties() {
   return {
-      check::always<FirstWithRoomTakesIt>(
+      properties::always<FirstWithRoomTakesIt>(
           {"HR-S13", "Room",
            "A request goes to the first node clockwise whose load is below ceil(c m w / W); a node "
            "that leaves takes its load along, and a crash forgets all loads.",
            "Mirrokni, Thorup, Zadimoghaddam 2017"}),
-      check::always<WritesAreJudgedRight>(
+      properties::always<WritesAreJudgedRight>(
           {"HR-S14", "Writes",
            "A write by another version of the ring is answered other_version, one of another "
            "node's key not_owner, any other is accepted.",
            "README, Design"}),
-      check::always<VersionIsTheHighest>(
+      properties::always<VersionIsTheHighest>(
           {"HR-S15", "Version",
            "A node tells the highest version that a change carried, after a crash too; only that "
            "of a change that changed no member may be forgotten.",
            "README, State"}),
-      check::always<AcceptedIsOnDisk>(
+      properties::always<AcceptedIsOnDisk>(
           {"HR-S16", "Accepted is kept",
            "An accepted write is on the disk, written and synced, before its "
            "answer leaves; a refused one is not written.",
            "README, State"}),
-      check::always<EachQuestionIsAnswered>(
+      properties::always<EachQuestionIsAnswered>(
           {"HR-S17", "Answers",
            "Each question that a node handles, a repeated one too, it answers at once and once: "
            "to who asked, with its number, and with an entry for each key.",

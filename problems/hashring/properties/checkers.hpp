@@ -20,9 +20,9 @@
 
 namespace dsys::hashring {
 
-using check::is_crash;
-using check::Reason;
-using check::value_at;
+using properties::is_crash;
+using properties::Reason;
+using properties::value_at;
 using Members = Map<std::string, std::uint32_t>;  // name -> weight
 
 std::vector<Property> placement_properties();  // HR-S1 to HR-S8

@@ -235,13 +235,13 @@ struct PositionsAreDetermined {
 }  // namespace
 
 std::vector<Property> circle_properties() {
-  return {check::always<PointsAreTheMembers>(
+  return {properties::always<PointsAreTheMembers>(
               {"HR-S11", "Points",
                "A member shows virtual_nodes times its weight points, each where its label lies, "
                "in the order of position and name, the same at all times and in all processes of "
                "one seed; nobody else has any.",
                "README, Promise"}),
-          check::always<PositionsAreDetermined>(
+          properties::always<PositionsAreDetermined>(
               {"HR-S12", "Positions",
                "A text lies at its pin; without one it lies at the same position in all processes "
                "of one seed, and elsewhere with another seed.",

@@ -380,46 +380,46 @@ struct EmptyAndSingleAreExplicit {
 
 std::vector<Property> placement_properties() {
   return {
-      check::always<OwnersAreDetermined>(
+      properties::always<OwnersAreDetermined>(
           {"HR-S1", "Determinism",
            "The owner of a key depends only on the nodes, their weights, the number of points and "
            "the hash; not on the order of changes, the process or the machine.",
            "Karger et al. 1997"}),
-      check::always<OwnerIsSuccessor>(
+      properties::always<OwnerIsSuccessor>(
           {"HR-S2", "Successor",
            "The owner of a key is the node of the smallest position at or after the key's, else of "
            "the smallest of all; until a join in parts is complete, the owner before it.",
            "Karger et al. 1997"}),
-      check::always<JoinTakesOnlyForItself>(
+      properties::always<JoinTakesOnlyForItself>(
           {"HR-S3", "Join", "When a node joins, every key whose owner changes goes to that node.",
            "Karger et al. 1997 (monotonicity)"}),
-      check::always<LeaveMovesOnlyItsKeys>(
+      properties::always<LeaveMovesOnlyItsKeys>(
           {"HR-S4", "Leave",
            "When a node leaves, its keys go to others and all other keys keep their owner.",
            "Karger et al. 1997 (monotonicity)"}),
-      check::always<InverseChangesRestore>(
+      properties::always<InverseChangesRestore>(
           {"HR-S5", "Inverse",
            "A join and a leave of one node, in either order, restore every owner.",
            "README, Promise"}),
-      check::always<CollisionsKeepBoth>(
+      properties::always<CollisionsKeepBoth>(
           {"HR-S6", "Collisions",
            "Of points on one position all stay, the first by name owns it, and a leave takes no "
            "point of another node.",
            "README, Promise"}),
-      check::always<ReplicasAreDistinct>(
+      properties::always<ReplicasAreDistinct>(
           {"HR-S7", "Replicas",
            "A key's replicas are min(R, N) different nodes in the order in which a walk clockwise "
            "meets them, its owner first; when one leaves the others keep their order.",
            "DeCandia et al. 2007, 4.3"}),
-      check::always<EmptyAndSingleAreExplicit>(
+      properties::always<EmptyAndSingleAreExplicit>(
           {"HR-S8", "Empty and single",
            "An empty ring answers \"no node\", never a name; a single node owns everything.",
            "README, Promise"})};
 }
 
 std::vector<Property> properties() {
-  return check::in_order({placement_properties(), service_properties(), circle_properties(),
-                          answer_properties(), quality_properties(), witnesses()});
+  return properties::in_order({placement_properties(), service_properties(), circle_properties(),
+                               answer_properties(), quality_properties(), witnesses()});
 }
 
 }  // namespace dsys::hashring

@@ -259,17 +259,17 @@ struct OldViewsAreRefused {
 
 std::vector<Property> quality_properties() {
   return {
-      check::always<SharesAreEven>(
+      properties::always<SharesAreEven>(
           {"HR-Q1", "Balance",
            "With 40 points a node or more, shares deviate by at most 2.5 times sqrt((N-1)/(NV+1)), "
            "by 2.9 to 4.5 times that of 5 to 2 nodes; of 10 nodes with 160 points none has more "
            "than 1.4 times the mean; texts that look alike lie apart.",
            "variance of a Beta(V, NV-V) share; README, Numbers"}),
-      check::always<JoinMovesItsShare>(
+      properties::always<JoinMovesItsShare>(
           {"HR-Q2", "Movement",
            "With 160 points a node or more, a join moves 1/(N+1) of the keys, give or take 40%.",
            "Karger et al. 1997"}),
-      check::always<SharesFollowWeights>(
+      properties::always<SharesFollowWeights>(
           {"HR-Q3", "Weights",
            "A node's share is its weight's share within 30% from 200 points a unit of weight, "
            "within 15% from 1000.",
@@ -277,22 +277,22 @@ std::vector<Property> quality_properties() {
 }
 
 std::vector<Property> witnesses() {
-  return {
-      check::seen<Finished>("HR-W1", "questions are answered", "Who asks gets every answer.",
-                            [](NodeId client, const Finished& one) {
-                              return one.questions == 0
-                                         ? Reason{}
-                                         : fmt::format("{} answers for {}", one.questions, client);
-                            }),
-      check::sometimes<KeysMove>("HR-W2", "keys move",
-                                 "A change of the membership gives a key another owner."),
-      check::sometimes<KeysWrap>("HR-W3", "keys wrap", "A key past the last point has an owner."),
-      check::sometimes<PointsCollide>("HR-W4", "points collide",
-                                      "Two nodes have a point on one position."),
-      check::sometimes<FullNodesArePassed>("HR-W5", "full nodes are passed",
-                                           "A key goes to two nodes, because one was full."),
-      check::sometimes<OldViewsAreRefused>("HR-W6", "other versions are refused",
-                                           "A write by another ring version is refused.")};
+  return {properties::seen<Finished>(
+              "HR-W1", "questions are answered", "Who asks gets every answer.",
+              [](NodeId client, const Finished& one) {
+                return one.questions == 0 ? Reason{}
+                                          : fmt::format("{} answers for {}", one.questions, client);
+              }),
+          properties::sometimes<KeysMove>("HR-W2", "keys move",
+                                          "A change of the membership gives a key another owner."),
+          properties::sometimes<KeysWrap>("HR-W3", "keys wrap",
+                                          "A key past the last point has an owner."),
+          properties::sometimes<PointsCollide>("HR-W4", "points collide",
+                                               "Two nodes have a point on one position."),
+          properties::sometimes<FullNodesArePassed>(
+              "HR-W5", "full nodes are passed", "A key goes to two nodes, because one was full."),
+          properties::sometimes<OldViewsAreRefused>("HR-W6", "other versions are refused",
+                                                    "A write by another ring version is refused.")};
 }
 
 }  // namespace dsys::hashring

@@ -100,12 +100,12 @@ struct OneViewPerVersion {
 
 std::vector<Property> service_properties() {
   return {
-      check::always<LoadIsBounded>(
+      properties::always<LoadIsBounded>(
           {"HR-S9", "Bounded load",
            "With load factor c, of m requests no node has more than ceil(c m / n), or of unequal "
            "nodes more than ceil(c m w / W).",
            "Mirrokni, Thorup, Zadimoghaddam 2017"}),
-      check::always<OneViewPerVersion>(
+      properties::always<OneViewPerVersion>(
           {"HR-S10", "One view",
            "A node takes a write only by its own ring version, and within one version only the "
            "owner takes writes of a key.",

@@ -161,7 +161,7 @@ problem::OwnVerb exhibit_demo() {
                       {"--subset", "N", "backends that each balancer knows (all)"},
                       {"--stale", "TIME", "so old is what balancers know of loads, such as 50ms"},
                       {"--csv", "", "a table for a spreadsheet"}},
-          .show = [](const OwnValues& values, bool json, screen::Terminal& terminal) {
+          .show = [](const OwnValues& values, bool json, terminal::Terminal& terminal) {
             show(read_exhibit(values), json, terminal);
           }};
 }

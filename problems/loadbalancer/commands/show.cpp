@@ -19,8 +19,8 @@
 namespace dsys::loadbalancer {
 namespace {
 
-using screen::Style;
-using screen::Terminal;
+using terminal::Style;
+using terminal::Terminal;
 
 struct Row {
   const Entrant* policy;
@@ -31,7 +31,7 @@ struct Row {
 
 std::vector<Row> rows_of(const Exhibit& exhibit) {
   std::vector<Row> rows;
-  screen::ProgressBar bar("lb");
+  terminal::ProgressBar bar("lb");
   const std::size_t runs = exhibit.loads.size() * exhibit.policies.size();
   const auto progress = [&](Time now) {
     const auto of_run = static_cast<std::size_t>(100 * now / exhibit.question.length);
@@ -191,7 +191,7 @@ void show_chart(const Exhibit& exhibit, const std::vector<Row>& rows, Terminal& 
   for (const double load : exhibit.loads) {
     labels.push_back(labels.size() % 2 == 0 ? percent(load) : "");
   }
-  screen::Chart chart(labels, 3);
+  terminal::Chart chart(labels, 3);
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::size_t policy = i % exhibit.policies.size();
     const double latency = std::log(static_cast<double>(rows[i].outcome.p99.count()));

@@ -6,6 +6,6 @@
 
 namespace dsys::loadbalancer {
 
-void show(const Exhibit& exhibit, bool json, screen::Terminal& terminal);
+void show(const Exhibit& exhibit, bool json, terminal::Terminal& terminal);
 
 }  // namespace dsys::loadbalancer

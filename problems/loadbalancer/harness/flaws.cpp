@@ -1,7 +1,7 @@
 #include "problems/loadbalancer/harness/parts.hpp"
 
-#include "common/properties/flaw.hpp"
 #include "common/core/hash.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/loadbalancer/node.hpp"
 
 #include <algorithm>
@@ -37,7 +37,7 @@ constexpr Rules no_health{.is_down = is_never, .is_outlier = is_never};
 // `rand.Intn(0)` panics, and with it ends the request.
 void panic_without_backends(const Input& /*input*/, Effects& effects) {
   std::erase_if(effects, [](const Effect& effect) {
-    const auto* const response = check::sent_message<Response>(effect);
+    const auto* const response = properties::sent_message<Response>(effect);
     return response != nullptr && response->status == Status::unavailable;
   });
 }
@@ -123,7 +123,7 @@ struct AsksTheSameAgain {
   static bool arrives(BalancerContext&, NodeId, BalancerProtocol::Message&) { return true; }
   void leaves(Effects& effects) {
     for (Effect& effect : effects) {
-      const auto* const call = check::sent_message<Call>(effect);
+      const auto* const call = properties::sent_message<Call>(effect);
       if (call == nullptr) continue;
       NodeId& to = std::get<Send>(effect).to;
       to = asked.try_emplace(call->request, to).first->second;
@@ -141,7 +141,7 @@ constexpr Rules no_retry{
 
 // Only an answer ends a call in the account, and who gives up waiting is the client.
 void wait_for_answers(const Input& /*input*/, Effects& effects) {
-  check::drop_set<CallTimeout>(effects);
+  properties::drop_set<CallTimeout>(effects);
 }
 
 // Reads the counter when a request comes, and writes it back when the call has ended: those that
@@ -155,7 +155,7 @@ struct WritesBackLate {
   }
   void leaves(Effects& effects) {
     for (Effect& effect : effects) {
-      if (check::sent_message<Call>(effect) == nullptr) continue;
+      if (properties::sent_message<Call>(effect) == nullptr) continue;
       NodeId& to = std::get<Send>(effect).to;
       if (!read) read = to;
       to = *read;
@@ -175,7 +175,7 @@ struct SticksToConnections {
   void leaves(Effects& effects) {
     if (client == NodeId{}) return;
     for (Effect& effect : effects) {
-      if (check::sent_message<Call>(effect) == nullptr) continue;
+      if (properties::sent_message<Call>(effect) == nullptr) continue;
       NodeId& to = std::get<Send>(effect).to;
       to = connected.try_emplace(client, to).first->second;
     }
@@ -183,7 +183,7 @@ struct SticksToConnections {
 };
 
 // In the order in which an answer grows: turns, weights, the list, health, loads, retries.
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "lb.random-as-rr",
      .story = "A pick by chance is called round robin: some backends get several requests "
               "in a row, and others none.",
@@ -297,11 +297,11 @@ NodeFactory balancer_of(NodeId /*self*/, const BalancerConfig& config, const Rul
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(balancer_of, reference_rules);
+  return properties::implementation_of(balancer_of, reference_rules);
 }
 
 std::vector<Flaw> flaws() {
-  return check::flaws_of(flaw_rows, balancer_of, reference_rules);
+  return properties::flaws_of(flaw_rows, balancer_of, reference_rules);
 }
 
 }  // namespace dsys::loadbalancer

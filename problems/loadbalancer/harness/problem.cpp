@@ -7,12 +7,12 @@ namespace dsys::loadbalancer {
 namespace {
 
 // A client's operation is a request, from its sending to the arrival of the answer.
-check::OperationMark mark_operation(const Event& event) {
+properties::OperationMark mark_operation(const Event& event) {
   if (event.kind == EventKind::send && message_of<Request>(event) != nullptr) {
-    return check::OperationMark::begins;
+    return properties::OperationMark::begins;
   }
   const bool ends = event.kind == EventKind::deliver && message_of<Response>(event) != nullptr;
-  return ends ? check::OperationMark::ends : check::OperationMark::none;
+  return ends ? properties::OperationMark::ends : properties::OperationMark::none;
 }
 
 }  // namespace
@@ -30,8 +30,8 @@ const problem::Problem& problem() {
        .role = "balancer",
        .patience = {.long_time = 500ms},
        // A balancer's: timers and outputs of those around it are left out.
-       .protocol = bridge::types_of_protocol<BalancerProtocol, NextRequest, ServiceEnd, NextList,
-                                             Reminder, Tally, Given>,
+       .protocol = node_protocol::types_of_protocol<BalancerProtocol, NextRequest, ServiceEnd,
+                                                    NextList, Reminder, Tally, Given>,
        .all_types = &types_of<BalancerProtocol>(),
        .casting = &casting(),
        .properties = properties(),

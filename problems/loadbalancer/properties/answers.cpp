@@ -25,7 +25,7 @@ struct TheListCounts {
 
   Reason observe_before(const Event& event) {
     Reason reason = judge(event);
-    if (check::is_crash(event)) highest.erase(event.node);
+    if (properties::is_crash(event)) highest.erase(event.node);
     if (const auto* const list = delivered<SetBackends>(event)) {
       highest[event.node] = std::max(highest[event.node], list->version);
     }
@@ -83,7 +83,7 @@ struct Desks {
   Map<NodeId, Desk> all;
 
   void observe(const Event& event) {
-    if (check::is_crash(event)) all.erase(event.node);
+    if (properties::is_crash(event)) all.erase(event.node);
     if (balancers.find(event.node) == nullptr) return;
     Desk& desk = all[event.node];
     if (const auto* const request = delivered<Request>(event)) {
@@ -258,7 +258,7 @@ struct AnswersAreTrue {
 // --- LB-L3 ---
 
 struct RequestsAreAnswered {
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Balancers& balancers;
   Map<std::pair<NodeId, RequestNumber>, Time> open;  // and its latest call
   Set<std::pair<NodeId, RequestNumber>> answered;
@@ -269,12 +269,12 @@ struct RequestsAreAnswered {
   Reason observe(const Event& event) {
     latest = event.time;
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
-    if (check::is_crash(event) || sent<BackendsSet>(event) != nullptr) lists.erase(event.node);
+    if (properties::is_crash(event) || sent<BackendsSet>(event) != nullptr) lists.erase(event.node);
     if (const auto* const list = delivered<SetBackends>(event)) {
       if (balancers.find(event.node) != nullptr)
         lists.try_emplace(event.node, list->version, latest);
     }
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       erase_if(open, [&](const auto& one) { return one.first.first == event.node; });
       erase_if(answered, [&](const auto& one) { return one.first == event.node; });
     }
@@ -291,7 +291,7 @@ struct RequestsAreAnswered {
     }
     return reason;
   }
-  Reason finish(const check::Ending& ending) { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) { return judge(ending.time); }
 
   // Nothing is owed while a call has its time.
   Duration waits_for() const {
@@ -354,34 +354,34 @@ struct SomethingIsTriedAgain {
 
 std::vector<Property> answer_properties() {
   return {
-      check::always<TheListCounts>(
+      properties::always<TheListCounts>(
           {"LB-S5", "The list",
            "Requests go only to backends of the latest list that was confirmed, and none to one "
            "with a weight of 0.",
            "Envoy, endpoint discovery"}),
-      check::always<EachSent<Call, RetriesAreBounded>>(
+      properties::always<EachSent<Call, RetriesAreBounded>>(
           {"LB-S7", "Bounded retries",
            "A request is tried again only after it has failed, on another backend if there is one, "
            "so often at most, and within the budget.",
            "Google SRE book, chapter 21"}),
-      check::always<EachSent<Response, RetriesAreMade>>(
+      properties::always<EachSent<Response, RetriesAreMade>>(
           {"LB-S9", "Masked failures",
            "A client hears of a failure only when all calls have failed, and no other backend may "
            "be asked.",
            "Google SRE book, chapter 21"}),
-      check::always<EachSent<Response, AnswersAreTrue>>(
+      properties::always<EachSent<Response, AnswersAreTrue>>(
           {"LB-S10", "Honest answers", "A client is told what has become of its request.",
            "exercise"}),
-      check::eventually<RequestsAreAnswered>(
+      properties::eventually<RequestsAreAnswered>(
           {"LB-L3", "An answer",
            "Each list is answered, and each request, whatever becomes of its calls.",
            "Google SRE book, chapter 21"}),
-      check::sometimes<ClientIsTold<Status::ok>>("LB-W1", "requests are served",
-                                                 "A client has a good answer."),
-      check::sometimes<ClientIsTold<Status::unavailable>>("LB-W2", "there is no backend",
-                                                          "A client is told that there is none."),
-      check::sometimes<SomethingIsTriedAgain>("LB-W3", "requests are tried again",
-                                              "A request goes to a second backend.")};
+      properties::sometimes<ClientIsTold<Status::ok>>("LB-W1", "requests are served",
+                                                      "A client has a good answer."),
+      properties::sometimes<ClientIsTold<Status::unavailable>>(
+          "LB-W2", "there is no backend", "A client is told that there is none."),
+      properties::sometimes<SomethingIsTriedAgain>("LB-W3", "requests are tried again",
+                                                   "A request goes to a second backend.")};
 }
 
 }  // namespace dsys::loadbalancer

@@ -113,8 +113,8 @@ void Balancers::observe(const Event& event) {
 }
 
 std::vector<Property> properties() {
-  return check::in_order({rotation_properties(), answer_properties(), health_properties(),
-                          mark_properties(), load_properties()});
+  return properties::in_order({rotation_properties(), answer_properties(), health_properties(),
+                               mark_properties(), load_properties()});
 }
 
 }  // namespace dsys::loadbalancer

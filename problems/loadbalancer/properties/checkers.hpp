@@ -19,10 +19,10 @@
 
 namespace dsys::loadbalancer {
 
-using check::delivered;
-using check::Reason;
-using check::sent;
-using check::value_at;
+using properties::delivered;
+using properties::Reason;
+using properties::sent;
+using properties::value_at;
 
 std::vector<Property> rotation_properties();
 std::vector<Property> health_properties();
@@ -55,7 +55,7 @@ inline const Call* picked(const Event& event) {
 }
 
 // A disturbance leaves queues behind, for longer than a run has.
-inline bool is_undisturbed(const check::Calm& calm) {
+inline bool is_undisturbed(const properties::Calm& calm) {
   return calm.since() == Time{} && calm.up_with('b') == calm.members_with('b');
 }
 

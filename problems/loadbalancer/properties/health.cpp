@@ -20,15 +20,15 @@ namespace {
 // --- LB-S3 ---
 
 struct WhoIsOutGetsNothing {
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Balancers& balancers;
   Map<NodeId, Time> dead;
   Map<Pair, Time> trials;  // the latest call to a dead backend that was allowed
 
   Reason observe(const Event& event) {
     Reason reason = judge(event);
-    if (check::is_crash(event)) dead.try_emplace(event.node, event.time);
-    if (check::is_boot(event)) dead.erase(event.node);
+    if (properties::is_crash(event)) dead.try_emplace(event.node, event.time);
+    if (properties::is_boot(event)) dead.erase(event.node);
     return reason;
   }
   Reason judge(const Event& event) {
@@ -68,7 +68,7 @@ struct WhoIsWellAgainComesBack {
     Time since{};      // from when on nothing speaks against it
     Duration takes{};  // at most, by a clock that is right
   };
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Pulses& pulses;
   Time now{};
 
@@ -146,7 +146,7 @@ struct FailingFastDoesNotPay {
     double picks = 0;          // of the balancer since there were enough of them
     double own = 0;
   };
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Balancers& balancers;
   Map<Pair, Run> runs;
 
@@ -186,33 +186,34 @@ Reason mark_text(NodeId balancer, const Marked& one) {
 
 std::vector<Property> health_properties() {
   return {
-      check::always<WhoIsOutGetsNothing>(
+      properties::always<WhoIsOutGetsNothing>(
           {"LB-S3", "Health",
            "No request goes to a backend that the balancer has taken out, nor for long to one that "
            "is down.",
            "Envoy, health checking"}),
-      check::eventually<WhoIsWellAgainComesBack>(
+      properties::eventually<WhoIsWellAgainComesBack>(
           {"LB-L2", "Recovery", "A backend that is well again gets requests again.",
            "Envoy, outlier detection"}),
-      check::always<MostStayIn>(
+      properties::always<MostStayIn>(
           {"LB-Q3", "A cap on ejections",
            "However many fail, most backends stay in: at most so many are out for their errors.",
            "Envoy, max_ejection_percent"}),
-      check::eventually<FailingFastDoesNotPay>(
+      properties::eventually<FailingFastDoesNotPay>(
           {"LB-Q4", "No black hole",
            "A backend that fails each request at once gets no more than its share, and a fifth.",
            "Envoy, outlier detection"}),
-      check::seen<Marked>(
+      properties::seen<Marked>(
           "LB-W4", "a backend is taken out", "One that is down is noticed.",
           [](NodeId balancer, const Marked& one) { return mark_text<State::down>(balancer, one); }),
-      check::seen<Marked>("LB-W5", "a backend is ejected", "One that fails is noticed.",
-                          [](NodeId balancer, const Marked& one) {
-                            return mark_text<State::ejected>(balancer, one);
-                          }),
-      check::seen<Marked>("LB-W6", "a backend comes back", "One that was out is available again.",
-                          [](NodeId balancer, const Marked& one) {
-                            return mark_text<State::available>(balancer, one);
-                          })};
+      properties::seen<Marked>("LB-W5", "a backend is ejected", "One that fails is noticed.",
+                               [](NodeId balancer, const Marked& one) {
+                                 return mark_text<State::ejected>(balancer, one);
+                               }),
+      properties::seen<Marked>("LB-W6", "a backend comes back",
+                               "One that was out is available again.",
+                               [](NodeId balancer, const Marked& one) {
+                                 return mark_text<State::available>(balancer, one);
+                               })};
 }
 
 }  // namespace dsys::loadbalancer

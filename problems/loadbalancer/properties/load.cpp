@@ -23,7 +23,7 @@ struct OpenCalls {
   Map<NodeId, Map<NodeId, Map<CallId, OpenCall>>> all;
 
   void observe(const Event& event) {
-    if (check::is_crash(event)) all.erase(event.node);
+    if (properties::is_crash(event)) all.erase(event.node);
     if (const auto* const call = sent<Call>(event)) {
       all[event.node][event.peer][{call->request, call->attempt}] = {event.time};
     } else if (const auto* const reply = delivered<CallReply>(event)) {
@@ -47,7 +47,7 @@ bool is_busier(const Load& one, const Load& other) {
 }
 
 struct TheBusiestIsSpared {
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Balancers& balancers;
   const OpenCalls& calls;
   Map<std::pair<NodeId, NodeId>, std::uint32_t> reported;  // to a balancer, by a backend
@@ -105,7 +105,7 @@ struct TheBusiestIsSpared {
 
 struct NoQueueGrows {
   static constexpr int most = 10;  // seen in 200 runs of 20,000 requests: 4 to 6
-  const check::Calm& calm;
+  const properties::Calm& calm;
   Map<NodeId, int> queues;
 
   Reason observe(const Event& event) {
@@ -160,7 +160,7 @@ struct NewcomersWarmUp {
     double own = 0;
     double share = 0;  // of these picks, if all had the same
   };
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Balancers& balancers;
   Map<std::pair<NodeId, NodeId>, Start> young;
   Map<NodeId, std::uint32_t> known;  // usable before this event
@@ -207,20 +207,20 @@ struct NewcomersWarmUp {
 
 std::vector<Property> load_properties() {
   return {
-      check::always<TheBusiestIsSpared>(
+      properties::always<TheBusiestIsSpared>(
           {"LB-S6", "An exact account",
            "By load, no request goes to the one backend that has the most for its weight: one in "
            "flight counts until it ends, and however it ends.",
            "Mitzenmacher 2001"}),
-      check::eventually<NoQueueGrows>({"LB-Q1", "Slow backends",
-                                       "The queue of a slow backend stays short.",
-                                       "Mitzenmacher 2001"}),
-      check::eventually<BalancersDiffer>(
+      properties::eventually<NoQueueGrows>({"LB-Q1", "Slow backends",
+                                            "The queue of a slow backend stays short.",
+                                            "Mitzenmacher 2001"}),
+      properties::eventually<BalancersDiffer>(
           {"LB-Q2", "Independence",
            "Of many balancers that pick at the same moment, no more than three quarters pick "
            "the same backend; once may be chance.",
            "Envoy, load balancers"}),
-      check::eventually<NewcomersWarmUp>(
+      properties::eventually<NewcomersWarmUp>(
           {"LB-Q5", "Slow start",
            "A backend that is new, or back, gets its share and half of it at most, until it is "
            "warm.",

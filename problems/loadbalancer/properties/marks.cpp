@@ -158,7 +158,7 @@ struct WhoIsWellIsUsed {
     if (Reason reason = judge_due(event.time)) return reason;
     const Seen* const seen = pulses.balancers.find(event.node);
     if (seen == nullptr) return std::nullopt;
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       erase_if(due, [&](const auto& one) { return one.first.first == event.node; });
     }
     if (sent<Probe>(event) != nullptr) note_probes(event, *seen);
@@ -227,7 +227,7 @@ struct WhoIsWellIsUsed {
 }  // namespace
 
 std::vector<Property> mark_properties() {
-  return {check::eventually<WhoIsWellIsUsed>(
+  return {properties::eventually<WhoIsWellIsUsed>(
       {"LB-L1", "No starvation",
        "Each backend is probed, and taken out, or back, after as many signs as agreed, no sooner "
        "and no later; all others get their turn.",

@@ -66,7 +66,7 @@ void Pulses::observe(const Event& event) {
   if (event.kind == EventKind::fault) is_exact = false;
   const Seen* const seen = balancers.find(event.node);
   if (seen == nullptr) return;
-  if (check::is_crash(event)) {
+  if (properties::is_crash(event)) {
     erase_if(all, [&](const auto& one) { return one.first.first == event.node; });
   } else if (const auto* const probe = sent<Probe>(event)) {
     Pulse& pulse = all[{event.node, event.peer}];

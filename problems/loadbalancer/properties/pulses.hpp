@@ -59,7 +59,7 @@ struct Pulse {
 };
 
 struct Pulses {
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Balancers& balancers;
   Map<Pair, Pulse> all;
   Set<NodeId> at_cap;  // balancers that may have as many ejected as they may

@@ -59,7 +59,7 @@ struct EachPick {
 
   Reason observe(const Event& event) {
     Reason reason = judge(event);
-    if (check::is_crash(event)) rows.erase(event.node);
+    if (properties::is_crash(event)) rows.erase(event.node);
     if (delivered<Request>(event) != nullptr) ++rows[event.node].stretch.open;
     if (sent<Response>(event) != nullptr) --rows[event.node].stretch.open;
     return reason;
@@ -205,24 +205,24 @@ struct TurnsHaveNumbers {
 }  // namespace
 
 std::vector<Property> rotation_properties() {
-  return {check::always<EachPick<NobodyIsPassedOver>>(
+  return {properties::always<EachPick<NobodyIsPassedOver>>(
               {"LB-S1", "Rotation",
                "While the same backends are available, n picks in a row go to n different ones.",
                "round robin"}),
-          check::always<EachPick<WeightsAreExact>>(
+          properties::always<EachPick<WeightsAreExact>>(
               {"LB-S2", "Weights",
                "After each full round every backend has had as many requests as its weight says.",
                "nginx, smooth weighted round robin"}),
-          check::always<EachPick<CountsStayEven>>(
+          properties::always<EachPick<CountsStayEven>>(
               {"LB-S4", "Turns of their own",
                "Requests that overlap take a turn each: no two backends are ever more than one "
                "request apart.",
                "Herlihy and Shavit 2008, chapter 5"}),
-          check::always<EachPick<PicksAreSpreadOut>>(
+          properties::always<EachPick<PicksAreSpreadOut>>(
               {"LB-S8", "Smoothness",
                "At no time a backend is two requests or more away from its share.",
                "nginx, smooth weighted round robin"}),
-          check::always<TurnsHaveNumbers>(
+          properties::always<TurnsHaveNumbers>(
               {"LB-S11", "The first turn",
                "Balancers that are given the same first turn begin with the same backend, and with "
                "another turn of the round at another.",

@@ -1,7 +1,7 @@
 #include "problems/lock/engine/engine.hpp"
 
-#include "problems/lock/harness/participants.hpp"
 #include "problems/lock/engine/store_adapter.hpp"
+#include "problems/lock/harness/participants.hpp"
 
 #include <memory>
 #include <optional>
@@ -11,9 +11,9 @@
 namespace dsys::lock {
 namespace {
 
-class LockVenue final : public live::Venue {
+class LockVenue final : public engines::Venue {
  public:
-  LockVenue(net::Site& site, const live::Setting& setting, const Scenario& scenario)
+  LockVenue(net::Site& site, const engines::Setting& setting, const Scenario& scenario)
       : etcd_(site, setting, LockConfig{}.store),
         habits_{.is_shared = !setting.is_own(), .forgets_at_once = scenario.name == "compaction"} {}
 
@@ -33,14 +33,14 @@ class LockVenue final : public live::Venue {
   void tidy_up() override { etcd_.tidy_up(); }
 
  private:
-  live::Etcd etcd_;
+  engines::Etcd etcd_;
   StoreSeat::Habits habits_;
   std::optional<Witness> witness_;
 };
 
 // LK-S6 asks a client to stop before its lease ends, which it can only if etcd keeps its word. A
 // leader that wakes from a pause may not (etcd's issue 15247).
-check::Reason belief_in_kept_leases(const Event& event, check::Judge& strict) {
+properties::Reason belief_in_kept_leases(const Event& event, properties::Judge& strict) {
   const auto* const ended = output_of<LeaseEnded>(event);
   if (ended != nullptr && ended->cause == broken_promise) return std::nullopt;
   return strict.observe(event);
@@ -48,7 +48,7 @@ check::Reason belief_in_kept_leases(const Event& event, check::Judge& strict) {
 
 problem::Problem problem_on_etcd() {
   problem::Problem all = problem();
-  check::allow(all.properties, "LK-S6", belief_in_kept_leases);
+  properties::allow(all.properties, "LK-S6", belief_in_kept_leases);
   return all;
 }
 
@@ -71,7 +71,7 @@ Scenario leader_dies_scenario() {
       .length = 30s,
       .script = {"when n1 emits Acquired say n1 has work for 8 s; its lease lasts 5 s",
                  "after 1800ms crash leader"},
-      .properties = check::ids_of(properties(), check::PropertyKind::always, {"LK-W2"}),
+      .properties = properties::ids_of(properties(), properties::PropertyKind::always, {"LK-W2"}),
       .cast = owner_at_work};
 }
 
@@ -85,26 +85,27 @@ Scenario quorum_lost_scenario() {
       .nodes_min = 2,
       .length = 45s,
       .script = {"when n1 emits Acquired crash e2", "crash e3", "after 8s restart e2"},
-      .properties = check::ids_of(properties(), check::PropertyKind::always, {"LK-W2"}),
+      .properties = properties::ids_of(properties(), properties::PropertyKind::always, {"LK-W2"}),
       .cast = owner_at_work};
 }
 
 Scenario busy_cluster_scenario() {
-  return {.id = "LK-SC10.3",
-          .name = "busy-cluster",
-          .title = "a member of etcd is killed while five clients add to the counter by turns",
-          .look_for = "requests that it took with it are repeated, and no increment is lost",
-          .nodes = 5,
-          .nodes_min = 2,
-          .length = 60s,
-          .script = {"when n2 emits Released crash leader"},
-          .properties = check::ids_of(properties(), check::PropertyKind::always, {"LK-W2"}),
-          .cast = [](const Implementation& implementation, unsigned nodes) {
-            return cast_of(implementation, clients(nodes, 3ms, {.rounds = 2, .increments = 2}));
-          }};
+  return {
+      .id = "LK-SC10.3",
+      .name = "busy-cluster",
+      .title = "a member of etcd is killed while five clients add to the counter by turns",
+      .look_for = "requests that it took with it are repeated, and no increment is lost",
+      .nodes = 5,
+      .nodes_min = 2,
+      .length = 60s,
+      .script = {"when n2 emits Released crash leader"},
+      .properties = properties::ids_of(properties(), properties::PropertyKind::always, {"LK-W2"}),
+      .cast = [](const Implementation& implementation, unsigned nodes) {
+        return cast_of(implementation, clients(nodes, 3ms, {.rounds = 2, .increments = 2}));
+      }};
 }
 
-std::vector<live::RealFlaw> real_flaws() {
+std::vector<engines::RealFlaw> real_flaws() {
   return {{"lock.no-fencing", {"LK-S8", "late-write"}},
           {"lock.unconditional-put", {"LK-S1", "contention"}},
           {"lock.exists-check", {"LK-S1", "contention"}},
@@ -125,9 +126,9 @@ std::vector<live::RealFlaw> real_flaws() {
 
 }  // namespace
 
-const live::Engine& engine() {
+const engines::Engine& engine() {
   static const problem::Problem real_problem = problem_on_etcd();
-  static const live::Engine on_etcd{
+  static const engines::Engine on_etcd{
       .problem = real_problem,
       .members = {1, 3},
       .takes_endpoints = true,
@@ -139,7 +140,7 @@ const live::Engine& engine() {
       .not_played = {{{"lock.async-replica"}, "it is the flaw of a store that etcd is not"}},
       .not_played_at_endpoints = {{{"compaction"}, "it would compact the keys of others, too"}},
       .flaws = real_flaws(),
-      .make_venue = live::venue_of<LockVenue>};
+      .make_venue = engines::venue_of<LockVenue>};
   return on_etcd;
 }
 

@@ -5,6 +5,6 @@
 
 namespace dsys::lock {
 
-const live::Engine& engine();
+const engines::Engine& engine();
 
 }  // namespace dsys::lock

@@ -12,7 +12,7 @@
 namespace dsys::lock {
 namespace {
 
-using live::number_in;
+using engines::number_in;
 
 std::string in_capitals(auto choice) {
   std::string name(enumerator_name(choice));
@@ -24,7 +24,7 @@ std::string in_capitals(auto choice) {
 struct RequestWriter {
   using Request = std::optional<GatewayRequest>;
 
-  const live::EtcdSpace& space;
+  const engines::EtcdSpace& space;
   LeaseId granted = 0;
 
   Request operator()(const LeaseGrantRequest& request) const {
@@ -66,7 +66,7 @@ struct RequestWriter {
   }
   Json put(const auto& request) const {
     return space.keys(request.key)
-        .update({{"value", live::base64(request.value)},
+        .update({{"value", engines::base64(request.value)},
                  {"lease", std::to_string(space.lease(request.lease))}});
   }
 
@@ -95,7 +95,7 @@ struct RequestWriter {
       case CompareTarget::mod:
         return {{"mod_revision", std::to_string(one.mod_revision)}};
       case CompareTarget::value:
-        return {{"value", live::base64(one.value)}};
+        return {{"value", engines::base64(one.value)}};
       case CompareTarget::lease:
         break;
     }
@@ -103,9 +103,9 @@ struct RequestWriter {
   }
 };
 
-KeyValue key_value_in(const live::EtcdSpace& space, const Datum& map) {
+KeyValue key_value_in(const engines::EtcdSpace& space, const Datum& map) {
   return {.key = space.key_in(map),
-          .value = live::bytes_in(map, "value"),
+          .value = engines::bytes_in(map, "value"),
           .create_revision = number_in(map, "create_revision"),
           .mod_revision = number_in(map, "mod_revision"),
           .version = number_in(map, "version"),
@@ -115,7 +115,7 @@ KeyValue key_value_in(const live::EtcdSpace& space, const Datum& map) {
 struct AnswerReader {
   using Answer = std::optional<LockProtocol::Message>;
 
-  const live::EtcdSpace& space;
+  const engines::EtcdSpace& space;
   const Datum& answer;
   Revision revision = 0;
   std::string error;
@@ -140,8 +140,9 @@ struct AnswerReader {
     return DeleteRangeResponse{request.call, revision, number_in(answer, "deleted")};
   }
   Answer operator()(const TxnRequest& request) const {
-    TxnResponse response{request.call, revision, live::is_set_in(answer, "succeeded"), {}, error};
-    for (const Datum& one : live::list_in(answer, "responses")) {
+    TxnResponse response{
+        request.call, revision, engines::is_set_in(answer, "succeeded"), {}, error};
+    for (const Datum& one : engines::list_in(answer, "responses")) {
       response.responses.push_back(
           {key_values_in(one.member("response_range").value_or(one)),
            number_in(one.member("response_delete_range").value_or(one), "deleted")});
@@ -157,33 +158,33 @@ struct AnswerReader {
 
   std::vector<KeyValue> key_values_in(const Datum& map) const {
     std::vector<KeyValue> all;
-    for (const Datum& one : live::list_in(map, "kvs")) all.push_back(key_value_in(space, one));
+    for (const Datum& one : engines::list_in(map, "kvs")) all.push_back(key_value_in(space, one));
     return all;
   }
 };
 
 }  // namespace
 
-std::optional<GatewayRequest> to_gateway(const live::EtcdSpace& space,
+std::optional<GatewayRequest> to_gateway(const engines::EtcdSpace& space,
                                          const LockProtocol::Message& request, LeaseId granted) {
   return request.visit(RequestWriter{space, granted});
 }
 
-std::optional<LockProtocol::Message> from_gateway(const live::EtcdSpace& space,
+std::optional<LockProtocol::Message> from_gateway(const engines::EtcdSpace& space,
                                                   const LockProtocol::Message& request,
                                                   const Datum& answer, Revision known) {
-  const std::string error = live::error_in(answer);
+  const std::string error = engines::error_in(answer);
   if (!error.empty() && error != lease_not_found && error != duplicate_key) return std::nullopt;
   return request.visit(
-      AnswerReader{space, answer, error.empty() ? live::revision_in(answer) : known, error});
+      AnswerReader{space, answer, error.empty() ? engines::revision_in(answer) : known, error});
 }
 
-WatchResponse watch_response_in(const live::EtcdSpace& space, const Datum& answer) {
-  WatchResponse response{.revision = live::revision_in(answer),
-                         .created = live::is_set_in(answer, "created"),
-                         .canceled = live::is_set_in(answer, "canceled"),
+WatchResponse watch_response_in(const engines::EtcdSpace& space, const Datum& answer) {
+  WatchResponse response{.revision = engines::revision_in(answer),
+                         .created = engines::is_set_in(answer, "created"),
+                         .canceled = engines::is_set_in(answer, "canceled"),
                          .compact_revision = number_in(answer, "compact_revision")};
-  for (const Datum& one : live::list_in(answer, "events")) {
+  for (const Datum& one : engines::list_in(answer, "events")) {
     const bool is_removal = one.member("type").value_or(one).word() == "DELETE";
     response.events.push_back({is_removal ? WatchEventType::remove : WatchEventType::put,
                                key_value_in(space, one.member("kv").value_or(one))});

@@ -18,15 +18,15 @@ struct GatewayRequest {
 
 // `granted` is the lease that a LeaseGrantRequest is to get. Nothing if the message is no request
 // that has an answer.
-std::optional<GatewayRequest> to_gateway(const live::EtcdSpace& space,
+std::optional<GatewayRequest> to_gateway(const engines::EtcdSpace& space,
                                          const LockProtocol::Message& request, LeaseId granted);
 
 // Nothing for an error that the answer has no field for. An error has no revision, and gets
 // `known`.
-std::optional<LockProtocol::Message> from_gateway(const live::EtcdSpace& space,
+std::optional<LockProtocol::Message> from_gateway(const engines::EtcdSpace& space,
                                                   const LockProtocol::Message& request,
                                                   const Datum& answer, Revision known);
 
-WatchResponse watch_response_in(const live::EtcdSpace& space, const Datum& answer);
+WatchResponse watch_response_in(const engines::EtcdSpace& space, const Datum& answer);
 
 }  // namespace dsys::lock

@@ -66,8 +66,8 @@ void StoreSeat::hang_up() {
 void StoreSeat::hear(LockContext& context, Talk& talk, const Datum& said) {
   const auto message = from_gateway(etcd_.space(), talk.request, said, witness_.told());
   if (!message)
-    return context.note("etcd has no answer for {}: {}", talk.client, live::error_in(said));
-  Answer answer{talk.client, *message, live::revision_in(said), context.now()};
+    return context.note("etcd has no answer for {}: {}", talk.client, engines::error_in(said));
+  Answer answer{talk.client, *message, engines::revision_in(said), context.now()};
   if (Attempt* const attempt = std::exchange(talk.attempt, nullptr)) {
     attempt->state = Attempt::State::answered;
     attempt->answer = message;
@@ -129,7 +129,7 @@ void StoreSeat::do_chores(LockContext& context) {
   Answer& oldest = answers_.front();
   if (oldest.rests_on <= witness_.seen() || context.now() - oldest.since < short_while) return;
   oldest.since = context.now();
-  chore_ = etcd_.call("kv/put", Json{{"key", live::base64(etcd_.space().prefix)}}.dump());
+  chore_ = etcd_.call("kv/put", Json{{"key", engines::base64(etcd_.space().prefix)}}.dump());
 }
 
 }  // namespace dsys::lock

@@ -12,7 +12,7 @@
 
 namespace dsys::lock {
 
-class StoreSeat final : public live::LiveNode {
+class StoreSeat final : public engines::LiveNode {
  public:
   struct Habits {
     bool is_shared = false;        // others write to this etcd, too
@@ -20,7 +20,7 @@ class StoreSeat final : public live::LiveNode {
   };
 
   // Both outlive a crash of the seat.
-  StoreSeat(live::Etcd& etcd, Witness& witness, Habits habits)
+  StoreSeat(engines::Etcd& etcd, Witness& witness, Habits habits)
       : etcd_(etcd), witness_(witness), habits_(habits) {}
   ~StoreSeat() override { hang_up(); }
 
@@ -31,7 +31,7 @@ class StoreSeat final : public live::LiveNode {
   struct Talk {
     NodeId client{};
     LockProtocol::Message request;
-    std::unique_ptr<live::EtcdCall> call;
+    std::unique_ptr<engines::EtcdCall> call;
     Attempt* attempt = nullptr;  // until it is answered; a watch has none
     Time since{};
   };
@@ -50,14 +50,14 @@ class StoreSeat final : public live::LiveNode {
   void give_answers(LockContext& context);
   void do_chores(LockContext& context);
 
-  live::Etcd& etcd_;
+  engines::Etcd& etcd_;
   Witness& witness_;
   Habits habits_;
   std::list<Talk> talks_;
   std::list<Answer> answers_;
-  std::unique_ptr<live::EtcdCall> changes_;  // the watch of all keys
+  std::unique_ptr<engines::EtcdCall> changes_;  // the watch of all keys
   Time watch_again_at_{};
-  std::unique_ptr<live::EtcdCall> chore_;
+  std::unique_ptr<engines::EtcdCall> chore_;
   Revision compacted_ = etcd_.first_revision();
 };
 

@@ -68,7 +68,7 @@ constexpr Rules fence_strict{.accepts = [](Revision token, Revision highest_toke
 
 // --- Crooked contexts ---
 
-using check::change_sent;
+using properties::change_sent;
 
 bool begins_with(const TxnRequest& request, RequestKind kind) {
   return !request.success.empty() && request.success.front().request == kind;
@@ -81,11 +81,11 @@ void put_without_lease(const Input& /*input*/, Effects& effects) {
 }
 
 void renew_never(const Input& /*input*/, Effects& effects) {
-  check::drop_set<RenewalInterval>(effects);
+  properties::drop_set<RenewalInterval>(effects);
 }
 
 void limit_nothing(const Input& /*input*/, Effects& effects) {
-  check::drop_set<HoldLimit>(effects);
+  properties::drop_set<HoldLimit>(effects);
 }
 
 // A watch of, or an operation on, all keys of the queue.
@@ -103,9 +103,9 @@ void watch_the_queue(const Input& /*input*/, Effects& effects) {
 // A release that only cancels contexts of finished calls: nothing is sent.
 void release_nothing(const Input& /*input*/, Effects& effects) {
   std::erase_if(effects, [](const Effect& effect) {
-    const auto* const request = check::sent_message<TxnRequest>(effect);
+    const auto* const request = properties::sent_message<TxnRequest>(effect);
     return (request != nullptr && begins_with(*request, RequestKind::delete_range)) ||
-           check::sent_message<LeaseRevokeRequest>(effect) != nullptr;
+           properties::sent_message<LeaseRevokeRequest>(effect) != nullptr;
   });
 }
 
@@ -125,17 +125,17 @@ void read_without_token(const Input& /*input*/, Effects& effects) {
 template <typename Output>
 bool emits(const Effects& effects) {
   return std::any_of(effects.begin(), effects.end(), [](const Effect& effect) {
-    return check::emitted<Output>(effect) != nullptr;
+    return properties::emitted<Output>(effect) != nullptr;
   });
 }
 
 void lose_silently(const Input& /*input*/, Effects& effects) {
   std::erase_if(effects,
-                [](const Effect& effect) { return check::emitted<Lost>(effect) != nullptr; });
+                [](const Effect& effect) { return properties::emitted<Lost>(effect) != nullptr; });
 }
 
 void end_with_the_loss(const Input& /*input*/, Effects& effects) {
-  if (emits<Lost>(effects)) check::drop_set<NextRound>(effects);
+  if (emits<Lost>(effects)) properties::drop_set<NextRound>(effects);
 }
 
 // The report comes when all that was asked for is on its way.
@@ -203,7 +203,7 @@ struct TwoSteps {
 
   void leaves(Effects& effects) {
     for (Effect& effect : effects) {
-      const auto* const request = check::sent_message<TxnRequest>(effect);
+      const auto* const request = properties::sent_message<TxnRequest>(effect);
       if (request == nullptr || !begins_with(*request, RequestKind::put)) continue;
       pending = *request;
       const RequestOp& look = pending->success.back();
@@ -257,7 +257,7 @@ struct WritesAnew {
 DSYS_DESCRIBE(WritesAnew, latest, attempts)
 
 // In the order in which an answer grows: taking it, keeping it, giving it back, fencing.
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "lock.unconditional-put",
      .story = "The key is put without a condition: the put succeeds for everybody, so everybody "
               "owns.",
@@ -322,7 +322,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
     {.id = "lock.wall-clock",
      .story = "The deadline is on the wall clock, which can be set back.",
      .exposures = {{"LK-S6", "wall-clock", 1}},
-     .detour = check::by_the_date},
+     .detour = properties::by_the_date},
     {.id = "lock.loss-unsaid",
      .story =
          "The owner that has lost the lock stops and begins anew without a word: nobody learns "
@@ -387,11 +387,11 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(node_of, reference_rules);
+  return properties::implementation_of(node_of, reference_rules);
 }
 
 std::vector<Flaw> flaws() {
-  return check::flaws_of(flaw_rows, node_of, reference_rules);
+  return properties::flaws_of(flaw_rows, node_of, reference_rules);
 }
 
 }  // namespace dsys::lock

@@ -18,16 +18,16 @@ const problem::Problem& problem() {
        .patience = {.long_time = 4s},
        // A client's: what the store and the resource keep and tell, and the operator, are left out.
        .protocol =
-           bridge::types_of_protocol<LockProtocol, CompactionRequest, LeaseExpiry, StoredPut,
-                                     StoredRemoval, StoredLease, StoredCompaction, StoredCounter,
-                                     LeaseGranted, LeaseEnded, KeyCreated, KeyMoved, KeyRemoved,
-                                     Served, Refused, Task>,
+           node_protocol::types_of_protocol<LockProtocol, CompactionRequest, LeaseExpiry, StoredPut,
+                                            StoredRemoval, StoredLease, StoredCompaction,
+                                            StoredCounter, LeaseGranted, LeaseEnded, KeyCreated,
+                                            KeyMoved, KeyRemoved, Served, Refused, Task>,
        .all_types = &types_of<LockProtocol>(),
        .casting = &casting(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),
-       .mark_operation = check::between<Requested, Released>});
+       .mark_operation = properties::between<Requested, Released>});
   return whole;
 }
 

@@ -12,9 +12,9 @@
 
 namespace dsys::lock {
 
-using check::is_crash;
-using check::Reason;
-using check::value_at;
+using properties::is_crash;
+using properties::Reason;
+using properties::value_at;
 
 std::vector<Property> safety_properties();
 std::vector<Property> fencing_properties();

@@ -208,19 +208,19 @@ struct RoundsAreDoneOnce {
 }  // namespace
 
 std::vector<Property> conduct_properties() {
-  using check::Searched;
+  using properties::Searched;
   return {
-      check::always<ReportsArePaired>(
+      properties::always<ReportsArePaired>(
           {"LK-S9", "Paired reports",
            "Each Acquired ends in one Released or one Lost with the same token, before the "
            "next Acquired of that client.",
            "the exercise"}),
-      check::always<OnlyOwnersAsk>(
+      properties::always<OnlyOwnersAsk>(
           {"LK-S10", "Only owners ask",
            "A client asks the resource for something only after it has reported Acquired, and "
            "not after Released or Lost.",
            "the exercise"}),
-      check::always<RoundsAreDoneOnce>(
+      properties::always<RoundsAreDoneOnce>(
           {"LK-S11", "Each round once",
            "A round that ends in Released has added its increments to the counter, no fewer "
            "unless its work hung, and never more; a client rests before each round, and does no "

@@ -149,12 +149,12 @@ struct NoHerd {
 }  // namespace
 
 std::vector<Property> fairness_properties() {
-  return {check::eventually<FirstComeFirstServed>(
+  return {properties::eventually<FirstComeFirstServed>(
               {"LK-L3", "First come, first served",
                "The lock is granted in the order in which the clients came to the store, and who "
                "has come keeps its place.",
                "etcd client, concurrency mutex"}),
-          check::eventually<NoHerd>(
+          properties::eventually<NoHerd>(
               {"LK-L4", "No herd",
                "A release wakes at most one waiter, and costs a few requests, however many wait.",
                "etcd client, waitDeletes"})};

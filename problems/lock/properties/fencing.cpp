@@ -141,12 +141,12 @@ struct LeaseIsOutlasted {
 }  // namespace
 
 std::vector<Property> fencing_properties() {
-  return {check::always<StaleWritesAreRefused, check::Searched::yes>(
+  return {properties::always<StaleWritesAreRefused, properties::Searched::yes>(
               {"LK-S2", "Fenced effects",
                "Once a request of one owner was served, no write of an earlier owner is accepted; "
                "and the latest owner is not refused.",
                "Kleppmann 2016; Junqueira, Note on fencing and distributed locks (2016)"}),
-          check::always<NoIncrementIsLost, check::Searched::yes>(
+          properties::always<NoIncrementIsLost, properties::Searched::yes>(
               {"LK-S8", "Exact counter",
                "Each write that the resource accepts makes the counter one more than it was.",
                "Kleppmann 2016"})};
@@ -168,21 +168,22 @@ std::vector<Property> witnesses() {
     if (one.token == 0) return std::nullopt;
     return fmt::format("{} shows token {}", one.client, one.token);
   };
-  return {check::seen<Acquired>("LK-W1", "the lock is acquired", "A client acquires the lock.",
-                                acquired),
-          check::sometimes<LockChangesHands>(
+  return {properties::seen<Acquired>("LK-W1", "the lock is acquired", "A client acquires the lock.",
+                                     acquired),
+          properties::sometimes<LockChangesHands>(
               "LK-W2", "the lock changes hands",
               "Two clients say that they want the lock, and own it one after the other."),
-          check::seen<Served>("LK-W3", "the counter is written", "A client writes the counter.",
-                              written),
-          check::seen<Refused>("LK-W4", "a stale request arrives",
-                               "The resource refuses a request of an owner that was.", stale),
-          check::sometimes<TwoBelieve>(
+          properties::seen<Served>("LK-W3", "the counter is written",
+                                   "A client writes the counter.", written),
+          properties::seen<Refused>("LK-W4", "a stale request arrives",
+                                    "The resource refuses a request of an owner that was.", stale),
+          properties::sometimes<TwoBelieve>(
               "LK-W5", "two believe",
               "Two clients believe at once that they own the lock, which no lock can prevent."),
-          check::seen<Served>("LK-W6", "tokens are shown",
-                              "A client shows the resource a fencing token, and is served.", shown),
-          check::sometimes<LeaseIsOutlasted>(
+          properties::seen<Served>("LK-W6", "tokens are shown",
+                                   "A client shows the resource a fencing token, and is served.",
+                                   shown),
+          properties::sometimes<LeaseIsOutlasted>(
               "LK-W7", "work outlasts the TTL",
               "An owner waits `work` before each write, and so holds the lock for twice the TTL.")};
 }

@@ -31,7 +31,7 @@ struct TheLockIsGrantedAgain {
     return judge(event.time);
   }
 
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
 
   Duration waits_for() const { return wanting.since.empty() ? Duration{} : patience(); }
 
@@ -92,7 +92,7 @@ struct HandOverIsPrompt {
     return late;
   }
 
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
 
   Duration waits_for() const { return is_owed() && next_waiter() ? hand_over_within : Duration{}; }
 
@@ -255,7 +255,7 @@ struct ReleasesAreRepeated {
     if (is_there) open[event.node] = {own.granted_at, own.lease, event.time};
   }
 
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
 
   Duration waits_for() const { return open.empty() ? Duration{} : repeat_within; }
 
@@ -288,7 +288,7 @@ struct RoundsGoOn {
     if (is_crash(event)) {
       idle_since.erase(event.node);
       rounds_done.erase(event.node);
-    } else if (check::is_boot(event)) {
+    } else if (properties::is_boot(event)) {
       idle_since[event.node] = event.time;
     } else if (output_of<Requested>(event) != nullptr || output_of<Acquired>(event) != nullptr) {
       idle_since.erase(event.node);
@@ -299,7 +299,7 @@ struct RoundsGoOn {
     return late;
   }
 
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
 
   Duration waits_for() const {
     Duration longest{};
@@ -355,7 +355,7 @@ struct LossIsReported {
     return late;
   }
 
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
 
   Duration waits_for() const { return lost_at.empty() ? Duration{} : lease_and_slack(ledger); }
 
@@ -373,34 +373,34 @@ struct LossIsReported {
 }  // namespace
 
 std::vector<Property> liveness_properties() {
-  return {check::eventually<TheLockIsGrantedAgain>(
+  return {properties::eventually<TheLockIsGrantedAgain>(
               {"LK-L1", "Crash recovery",
                "When the owner has crashed, or its work hangs for good, a waiter owns the lock "
                "within the lease's TTL, or the maximum hold time and the TTL.",
                "etcd docs, lease API; Burrows 2006, 2.4"}),
-          check::eventually<HandOverIsPrompt<From::release>>(
+          properties::eventually<HandOverIsPrompt<From::release>>(
               {"LK-L2", "Prompt release",
                "After a release the next waiter owns the lock within eight messages, whatever the "
                "TTL, unless something that it needs has been lost.",
                "etcd client, concurrency mutex"}),
-          check::eventually<HoldersKeepIt>(
+          properties::eventually<HoldersKeepIt>(
               {"LK-L5", "Long hold",
                "An owner that is alive, connected and at work keeps the lock for many times the "
                "TTL, though an answer may be lost; it does not give up before its lease can end.",
                "etcd client, lease keep-alive"}),
-          check::eventually<ReleasesAreRepeated>(
+          properties::eventually<ReleasesAreRepeated>(
               {"LK-L6", "Repeated release",
                "A release that is lost is repeated: its key goes within three request time-outs.",
                "Curator, the fate of an unanswered deletion"}),
-          check::eventually<RoundsGoOn>(
+          properties::eventually<RoundsGoOn>(
               {"LK-L7", "Rounds go on",
                "A client that has rounds left to do begins the next one, also after a loss and "
                "after a crash.",
                "the exercise"}),
-          check::eventually<LossIsReported>(
+          properties::eventually<LossIsReported>(
               {"LK-L8", "Reported loss",
                "An owner whose lease has ended reports that, within a TTL.", "the exercise"}),
-          check::eventually<HandOverIsPrompt<From::removal>>(
+          properties::eventually<HandOverIsPrompt<From::removal>>(
               {"LK-L9", "No missed wake-up",
                "Once the key that was given back has gone, the next waiter owns the lock within "
                "eight messages, unless something that it needs has been lost.",

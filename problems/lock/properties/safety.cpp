@@ -169,40 +169,40 @@ struct OneKeyPerSession {
 
 std::vector<Property> safety_properties() {
   return {
-      check::always<OwnershipsAreDisjoint, check::Searched::yes>(
+      properties::always<OwnershipsAreDisjoint, properties::Searched::yes>(
           {"LK-S1", "Exclusion at the service",
            "Nobody acquires the lock while another owns it: from its acquisition until it "
            "begins its release or its lease ends.",
            "etcd client, concurrency mutex; API guide, transactions"}),
-      check::always<TokensGrow, check::Searched::yes>(
+      properties::always<TokensGrow, properties::Searched::yes>(
           {"LK-S3", "Token order",
            "The tokens of successive owners strictly increase, also over a restart of the "
            "store.",
            "Kleppmann 2016; etcd data model, revisions"}),
-      check::always<OnlyOwnersRemove, check::Searched::yes>(
+      properties::always<OnlyOwnersRemove, properties::Searched::yes>(
           {"LK-S4", "Owner-only release",
            "Nobody removes a key that another has put into the queue, nor its own before it has "
            "reported that it gives the lock back.",
            "Redis docs, Distributed locks; etcd client, concurrency mutex"}),
-      check::always<NobodyEntersWithoutKey, check::Searched::yes>(
+      properties::always<NobodyEntersWithoutKey, properties::Searched::yes>(
           {"LK-S5", "No phantom acquisition",
            "Who reports the lock as acquired had a key of this session in the queue when its turn "
            "came.",
            "Jepsen, etcd 3.4.3 (2020)"}),
-      check::always<NothingLeavesAfterTheLease>(
+      properties::always<NothingLeavesAfterTheLease>(
           {"LK-S6", "Conservative belief",
            "No request to the resource leaves a client after its lease has ended at the "
            "store, while clocks keep to their error.",
            "Gray and Cheriton, Leases (1989)"}),
-      check::always<OneKeyPerSession, check::Searched::yes>(
+      properties::always<OneKeyPerSession, properties::Searched::yes>(
           {"LK-S7", "Idempotent acquisition",
            "However often a request is repeated, a session has at most one key in the queue.",
            "etcd client, concurrency mutex, tryAcquire"})};
 }
 
 std::vector<Property> properties() {
-  return check::in_order({safety_properties(), fencing_properties(), conduct_properties(),
-                          liveness_properties(), fairness_properties(), witnesses()});
+  return properties::in_order({safety_properties(), fencing_properties(), conduct_properties(),
+                               liveness_properties(), fairness_properties(), witnesses()});
 }
 
 }  // namespace dsys::lock

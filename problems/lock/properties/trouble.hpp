@@ -66,13 +66,13 @@ struct Clocks {
 // just asking for, or had been promised to be told, may have been lost.
 class Trouble {
  public:
-  Trouble(const check::Calm& calm, const Clocks& clocks) : calm_(calm), clocks_(clocks) {}
+  Trouble(const properties::Calm& calm, const Clocks& clocks) : calm_(calm), clocks_(clocks) {}
 
   void observe(const Event& event) {
     const bool was_apart = std::exchange(is_apart_, !calm_.all_connected());
     const bool begins_anew = event.kind == EventKind::restart;
     const bool is_lost = event.kind == EventKind::lose;
-    if (check::is_crash(event) || begins_anew || is_lost) harmed_at_ = event.time;
+    if (properties::is_crash(event) || begins_anew || is_lost) harmed_at_ = event.time;
     if (event.kind != EventKind::fault) return;
     if (was_apart || is_apart_ || clocks_.any_wrong()) harmed_at_ = event.time;
     note_delays(event);
@@ -105,7 +105,7 @@ class Trouble {
     late_until_ = std::max(late_until_, until);
   }
 
-  const check::Calm& calm_;
+  const properties::Calm& calm_;
   const Clocks& clocks_;
   bool is_apart_ = false;
   Duration longest_delay_{};
@@ -130,7 +130,7 @@ struct Certainty {
   Map<LeaseId, Lease> leases;
 
   void observe(const Event& event) {
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       erase_if(sent_at, [&](const auto& one) { return one.first.first == event.node; });
     } else if (event.kind == EventKind::send) {
       if (const auto* const ask = message_of<LeaseGrantRequest>(event)) {

@@ -23,7 +23,7 @@ namespace {
 
 using problem::last_value;
 using problem::OwnValues;
-using screen::Terminal;
+using terminal::Terminal;
 
 constexpr std::uint32_t records_made = 12;
 
@@ -124,14 +124,14 @@ std::vector<Way> all_ways() {
 }
 
 Fates played(const Way& way, const CrashPoint& point, std::uint64_t seed) {
-  const sim::Scenario scenario{.id = "",
-                               .name = "delivery",
-                               .title = point.title,
-                               .look_for = "",
-                               .nodes = 2,
-                               .length = 3s,
-                               .link = {.delay = sim::Delay::fixed(1ms)},
-                               .cast = way.cast};
+  const simulator::Scenario scenario{.id = "",
+                                     .name = "delivery",
+                                     .title = point.title,
+                                     .look_for = "",
+                                     .nodes = 2,
+                                     .length = 3s,
+                                     .link = {.delay = simulator::Delay::fixed(1ms)},
+                                     .cast = way.cast};
   Tally tally;
   (void)problem().run(scenario, way.nodes, {}, {.seed = seed, .script = point.*way.script},
                       {&tally});
@@ -182,7 +182,7 @@ void deliver(const OwnValues& values, bool json, Terminal& terminal) {
   terminal.line();
   std::string head = fmt::format("{:<14}", "it dies");
   for (const CrashPoint& point : points) head += fmt::format("{:>18}", point.title);
-  terminal.line(terminal.styled(screen::Style::strong, head));
+  terminal.line(terminal.styled(terminal::Style::strong, head));
   for (const Way& way : ways) {
     std::string line = fmt::format("{:<14}", way.name);
     for (const CrashPoint& point : points) {

@@ -21,7 +21,7 @@ namespace {
 
 using problem::last_value;
 using problem::OwnValues;
-using screen::Terminal;
+using terminal::Terminal;
 
 constexpr std::uint64_t hourly_records = 20;
 constexpr std::size_t segment_records = 5;
@@ -113,7 +113,7 @@ void retain(const OwnValues& values, bool json, Terminal& terminal) {
                   "committed offset {} and was away since.",
                   hourly_records, segment_records, committed));
   terminal.line();
-  terminal.line(terminal.styled(screen::Style::strong,
+  terminal.line(terminal.styled(terminal::Style::strong,
                                 fmt::format("{:<24}{:>8}  {}", "kept", "goes on", "still there")));
   for (const Kept& one : ways) {
     terminal.line(fmt::format("{:<24}{:>8}  {}", one.title, resumes_at(one.log, committed),

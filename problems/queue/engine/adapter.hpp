@@ -15,7 +15,7 @@
 
 namespace dsys::queue {
 
-class KafkaSeat : public live::LiveNode {
+class KafkaSeat : public engines::LiveNode {
  public:
   explicit KafkaSeat(const KafkaServer& server) : server_(server) {}
 

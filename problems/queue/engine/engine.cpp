@@ -18,9 +18,9 @@
 namespace dsys::queue {
 namespace {
 
-class QueueVenue final : public live::Venue {
+class QueueVenue final : public engines::Venue {
  public:
-  QueueVenue(net::Site& site, const live::Setting& setting, const Scenario& scenario)
+  QueueVenue(net::Site& site, const engines::Setting& setting, const Scenario& scenario)
       : server_(site, setting.installation),
         staging_(staging_of(scenario.name)),
         controller_{.listeners = {node_id('r', 1)}, .grows_at = staging_.grows_at},
@@ -80,18 +80,19 @@ class QueueVenue final : public live::Venue {
 
 // QU-S7 has two halves. That a commit is not late it checks at timers and at the end, and a real
 // machine may stall. The other half holds at any speed.
-check::Reason offsets_are_not_ahead(const Event& event, check::Judge& whole) {
+properties::Reason offsets_are_not_ahead(const Event& event, properties::Judge& whole) {
   return event.kind == EventKind::timer ? std::nullopt : whole.observe(event);
 }
 
 problem::Problem problem_for_kafka() {
   problem::Problem all = problem();
   all.scenarios = scenarios_for_kafka();
-  check::allow(all.properties, "QU-S7", offsets_are_not_ahead).text.name = "Offsets (not ahead)";
+  properties::allow(all.properties, "QU-S7", offsets_are_not_ahead).text.name =
+      "Offsets (not ahead)";
   return all;
 }
 
-std::vector<live::SetAside> not_played_on_kafka() {
+std::vector<engines::SetAside> not_played_on_kafka() {
   std::vector<std::string_view> of_brokers{"queue.reorder-inflight", "queue.no-fence",
                                            "queue.read-above-hw",    "queue.alone-in-sync",
                                            "queue.waits-for-all",    "queue.unclean-leader"};
@@ -100,7 +101,7 @@ std::vector<live::SetAside> not_played_on_kafka() {
       if (line.text == "test broker") of_brokers.push_back(one.name);
     }
   }
-  std::vector<live::SetAside> all{
+  std::vector<engines::SetAside> all{
       {of_brokers, "the broker is under test there, and here Kafka is the broker"},
       {{"acknowledged", "few-in-sync", "queue.acks-one"}, "it takes three brokers"},
       {{"visibility", "queue.visibility-too-short"}, "its queue is no log"},
@@ -110,7 +111,7 @@ std::vector<live::SetAside> not_played_on_kafka() {
        "only a limit of time tells a commit that is missing from one that is late"}};
   std::vector<std::string_view> others;
   for (const Scenario& one : problem().scenarios) {
-    const bool has_reason = std::any_of(all.begin(), all.end(), [&](const live::SetAside& some) {
+    const bool has_reason = std::any_of(all.begin(), all.end(), [&](const engines::SetAside& some) {
       return std::find(some.names.begin(), some.names.end(), one.name) != some.names.end();
     });
     if (!has_reason && !is_staged(one.name)) others.push_back(one.name);
@@ -119,7 +120,7 @@ std::vector<live::SetAside> not_played_on_kafka() {
   return all;
 }
 
-std::vector<live::RealFlaw> flaws_on_kafka() {
+std::vector<engines::RealFlaw> flaws_on_kafka() {
   return {{"queue.not-idempotent", {"QU-S5", "worker-dies"}},
           {"queue.newest-after-produce", {"QU-S7", "share"}},
           {"queue.commit-first", {"QU-S7", "worker-dies"}},
@@ -137,9 +138,9 @@ std::vector<live::RealFlaw> flaws_on_kafka() {
 
 }  // namespace
 
-const live::Engine& engine() {
+const engines::Engine& engine() {
   static const problem::Problem fitted = problem_for_kafka();
-  static const live::Engine on_kafka{
+  static const engines::Engine on_kafka{
       .problem = fitted,
       .scenarios = {{broker_dies_scenario()}},
       .default_scenario = "worker-dies",
@@ -147,7 +148,7 @@ const live::Engine& engine() {
                      {{"QU-L8"}, "a real machine may stall for longer than three heartbeats"}},
       .not_played = not_played_on_kafka(),
       .flaws = flaws_on_kafka(),
-      .make_venue = live::venue_of<QueueVenue>};
+      .make_venue = engines::venue_of<QueueVenue>};
   return on_kafka;
 }
 

@@ -5,6 +5,6 @@
 
 namespace dsys::queue {
 
-const live::Engine& engine();
+const engines::Engine& engine();
 
 }  // namespace dsys::queue

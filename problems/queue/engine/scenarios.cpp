@@ -73,7 +73,7 @@ class SlowNode final : public Node {
 };
 
 Cast slowed(Cast cast) {
-  for (sim::Participant& one : cast) {
+  for (simulator::Participant& one : cast) {
     one.factory = [quick = one.factory] { return std::make_unique<SlowNode>(quick()); };
   }
   return cast;
@@ -109,7 +109,7 @@ void retell_worker_dies(Scenario& scenario) {
   scenario.length = 10s;
   scenario.script = {"when * receives Applied offset=2 status=ok crash worker"};
   scenario.roles = {"worker"};
-  scenario.track_roles = [](const Event& event, sim::Roles& roles) {
+  scenario.track_roles = [](const Event& event, simulator::Roles& roles) {
     if (const auto* const one = output_of<Processed>(event)) roles["worker"] = one->member;
   };
   scenario.cast = [](const Implementation& consumers, unsigned count) {
@@ -156,23 +156,23 @@ std::vector<Scenario> scenarios_for_kafka() {
 }
 
 Scenario broker_dies_scenario() {
-  return {
-      .id = "QU-SC10",
-      .name = "broker-dies",
-      .title = "the broker is killed when it has stored a record, and its answer is lost",
-      .look_for = "the new process knows the repeated record, from its log on the disk",
-      .nodes = 1,
-      .nodes_max = 1,
-      .length = 30s,
-      .link = {.delay = sim::Delay::fixed(1ms)},
-      .script = {"when b1 sends ProduceReply status=ok offset=3 lose-message", "crash b1",
-                 "after 500ms restart b1",
-                 "when b1 sends ProduceReply status=ok offset=7 say all 8 records are stored"},
-      .properties = check::ids_of(properties(), check::PropertyKind::always, {"QU-W1", "QU-W5"}),
-      .cast = [](const Implementation& producers, unsigned count) {
-        return slowed(
-            cast_of(producers, count, {.under_test = Role::producer, .clients = {{.records = 8}}}));
-      }};
+  return {.id = "QU-SC10",
+          .name = "broker-dies",
+          .title = "the broker is killed when it has stored a record, and its answer is lost",
+          .look_for = "the new process knows the repeated record, from its log on the disk",
+          .nodes = 1,
+          .nodes_max = 1,
+          .length = 30s,
+          .link = {.delay = simulator::Delay::fixed(1ms)},
+          .script = {"when b1 sends ProduceReply status=ok offset=3 lose-message", "crash b1",
+                     "after 500ms restart b1",
+                     "when b1 sends ProduceReply status=ok offset=7 say all 8 records are stored"},
+          .properties = properties::ids_of(properties(), properties::PropertyKind::always,
+                                           {"QU-W1", "QU-W5"}),
+          .cast = [](const Implementation& producers, unsigned count) {
+            return slowed(cast_of(producers, count,
+                                  {.under_test = Role::producer, .clients = {{.records = 8}}}));
+          }};
 }
 
 }  // namespace dsys::queue

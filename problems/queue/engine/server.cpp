@@ -51,7 +51,7 @@ void check_version(std::string_view version) {
   throw UsageError(fmt::format(
       "Kafka {} is too old: the consumers need the group protocol of {}.0; unset KAFKA_HOME, and "
       "`{}` gets a newer one",
-      version, major_version_min, live::system_named("kafka").install));
+      version, major_version_min, engines::system_named("kafka").install));
 }
 
 }  // namespace
@@ -60,7 +60,7 @@ Duration time_since_1970() {
   return std::chrono::system_clock::now().time_since_epoch();
 }
 
-KafkaServer::KafkaServer(net::Site& site, const live::Installation& installation)
+KafkaServer::KafkaServer(net::Site& site, const engines::Installation& installation)
     : site_(site), installation_(installation), address_(site.take_address()) {
   check_version(installation.version);
   site_.add_server(kafka_broker, java_with({"kafka.Kafka", settings_file}));

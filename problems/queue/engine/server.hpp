@@ -23,7 +23,7 @@ Duration time_since_1970();
 class KafkaServer {
  public:
   // Throws UsageError if the installation is too old.
-  KafkaServer(net::Site& site, const live::Installation& installation);
+  KafkaServer(net::Site& site, const engines::Installation& installation);
 
   // Starts it with the topic, of whose partitions so many records each are deleted already.
   void open(std::uint32_t partitions, Offset deleted);
@@ -39,7 +39,7 @@ class KafkaServer {
   Answer insist(const wire::Call<Answer>& call);
 
   net::Site& site_;
-  const live::Installation& installation_;
+  const engines::Installation& installation_;
   net::Address address_;
 };
 

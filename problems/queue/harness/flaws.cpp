@@ -1,7 +1,7 @@
 #include "problems/queue/harness/parts.hpp"
 
-#include "common/properties/flaw.hpp"
 #include "common/core/hash.hpp"
+#include "common/properties/flaw.hpp"
 #include "problems/queue/environment/outbox.hpp"
 #include "problems/queue/environment/transactions.hpp"
 #include "problems/queue/environment/work_queue.hpp"
@@ -27,11 +27,11 @@ constexpr Rules newest_after_produce{
 
 // Consumers are started, and nobody has written what they do with a record.
 void do_nothing(const Input& /*input*/, Effects& effects) {
-  check::drop_sent<Apply>(effects);
+  properties::drop_sent<Apply>(effects);
 }
 
 void never_commit(const Input& /*input*/, Effects& effects) {
-  check::drop_sent<OffsetCommit>(effects);
+  properties::drop_sent<OffsetCommit>(effects);
 }
 
 // Its records have no number by which a broker would know them again. Who asks the leader only can
@@ -46,7 +46,7 @@ struct Unnumbered {
     return true;
   }
   static void leaves(Effects& effects) {
-    check::change_sent<Produce>(effects, [](Produce& produce) {
+    properties::change_sent<Produce>(effects, [](Produce& produce) {
       produce.origin.producer = 0;
       produce.acks = acks;
     });
@@ -105,7 +105,7 @@ constexpr Rules zombie_consumer{.is_still_own = [](const Work&, const Ownership*
 // Each worker numbers its effects itself: for the store those of its successor are new.
 void use_own_ids(const Input& input, Effects& effects) {
   const std::uint64_t own = mix(static_cast<std::uint64_t>(input.self));
-  check::change_sent<Apply>(effects, [own](Apply& apply) { apply.id ^= own; });
+  properties::change_sent<Apply>(effects, [own](Apply& apply) { apply.id ^= own; });
 }
 
 constexpr Rules poison_loop{.is_hopeless = [](std::uint32_t, std::uint32_t) { return false; }};
@@ -117,7 +117,7 @@ constexpr Rules unbounded_buffer{
 
 // Each instance has a name of its own, so nobody is anybody's successor.
 void use_own_name(const Input& input, Effects& effects) {
-  check::change_sent<InitProducer>(
+  properties::change_sent<InitProducer>(
       effects, [&](InitProducer& init) { init.name += "-" + to_string(input.self); });
 }
 
@@ -153,7 +153,7 @@ constexpr Rules alone_in_sync{.must_have = [](const Replica& replica) {
 // --- Beside the log ---
 
 void never_extend(const Input& /*input*/, Effects& effects) {
-  check::drop_set<ExtendInterval>(effects);
+  properties::drop_set<ExtendInterval>(effects);
 }
 
 // First the row, then the event, and a crash fits between.
@@ -166,19 +166,19 @@ struct WritesTwice {
     return true;
   }
   static void leaves(Effects& effects) {
-    check::change_sent<Insert>(effects, [](Insert& insert) { insert.has_event = false; });
+    properties::change_sent<Insert>(effects, [](Insert& insert) { insert.has_event = false; });
   }
 };
 
 // The result counts as soon as it is written, and the offset a moment later.
 void write_at_once(const Input& /*input*/, Effects& effects) {
-  check::change_sent<WriteResult>(effects,
-                                  [](WriteResult& result) { result.in_transaction = false; });
+  properties::change_sent<WriteResult>(effects,
+                                       [](WriteResult& result) { result.in_transaction = false; });
 }
 
 void read_uncommitted(const Input& /*input*/, Effects& effects) {
-  check::change_sent<ReadResults>(effects,
-                                  [](ReadResults& wanted) { wanted.committed_only = false; });
+  properties::change_sent<ReadResults>(effects,
+                                       [](ReadResults& wanted) { wanted.committed_only = false; });
 }
 
 // --- Other ways to deliver ---
@@ -204,7 +204,7 @@ struct CommitsFirst {
   }
   void leaves(Effects& effects) {
     for (Effect& effect : effects) {
-      const auto* const work = check::sent_message<Apply>(effect);
+      const auto* const work = properties::sent_message<Apply>(effect);
       if (work == nullptr || work->offset < committed[work->partition]) continue;
       auto& send = std::get<Send>(effect);
       held[{work->partition, work->offset}] = {send.to, *work};
@@ -221,11 +221,11 @@ constexpr Rules in_order{.may_begin = [](const std::map<Offset, Item>& items, Of
 }};
 
 void leave_id_out(const Input& /*input*/, Effects& effects) {
-  check::change_sent<Apply>(effects, [](Apply& apply) { apply.id = no_id; });
+  properties::change_sent<Apply>(effects, [](Apply& apply) { apply.id = no_id; });
 }
 
 // In the order in which an answer grows: read and work, share, publish, copy.
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "queue.newest-after-produce",
      .story = "A group that has never committed an offset begins at the end of the log: what was "
               "published before is never read.",
@@ -394,7 +394,7 @@ NodeFactory node_of(NodeId self, const QueueConfig& config, const Rules& wanted)
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(node_of, reference_rules);
+  return properties::implementation_of(node_of, reference_rules);
 }
 
 std::vector<problem::Alternative> alternatives() {
@@ -405,31 +405,32 @@ std::vector<problem::Alternative> alternatives() {
   std::vector<std::string_view> once{"QU-S5"};
   once.insert(once.end(), at_least.begin(), at_least.end());
   const Implementation straight = reference();
-  return {{.name = "at-most-once",
-           .title = "the offset is committed, and then the work begins",
-           .scenario = "consumer-crash",
-           .promises = order,
-           .nodes = check::crooked(straight, 'n', nullptr, behind<QueueProtocol, CommitsFirst>)},
-          {.name = "at-least-once",
-           .title = "the work is done, and then the offset is committed",
-           .scenario = "consumer-crash",
-           .promises = at_least,
-           .nodes = check::crooked(straight, 'n', &use_own_ids, nullptr)},
-          {.name = "once-by-id",
-           .title = "the same, and the store knows the id of each effect",
-           .scenario = "consumer-crash",
-           .promises = once,
-           .nodes = straight},
-          {.name = "once-by-offset",
-           .title = "the store writes down effect and offset in one step",
-           .scenario = "consumer-crash",
-           .promises = once,
-           .nodes = check::crooked(check::implementation_of(node_of, in_order), 'n', &leave_id_out,
-                                   nullptr)}};
+  return {
+      {.name = "at-most-once",
+       .title = "the offset is committed, and then the work begins",
+       .scenario = "consumer-crash",
+       .promises = order,
+       .nodes = properties::crooked(straight, 'n', nullptr, behind<QueueProtocol, CommitsFirst>)},
+      {.name = "at-least-once",
+       .title = "the work is done, and then the offset is committed",
+       .scenario = "consumer-crash",
+       .promises = at_least,
+       .nodes = properties::crooked(straight, 'n', &use_own_ids, nullptr)},
+      {.name = "once-by-id",
+       .title = "the same, and the store knows the id of each effect",
+       .scenario = "consumer-crash",
+       .promises = once,
+       .nodes = straight},
+      {.name = "once-by-offset",
+       .title = "the store writes down effect and offset in one step",
+       .scenario = "consumer-crash",
+       .promises = once,
+       .nodes = properties::crooked(properties::implementation_of(node_of, in_order), 'n',
+                                    &leave_id_out, nullptr)}};
 }
 
 std::vector<Flaw> flaws() {
-  return check::flaws_of(flaw_rows, node_of, reference_rules);
+  return properties::flaws_of(flaw_rows, node_of, reference_rules);
 }
 
 }  // namespace dsys::queue

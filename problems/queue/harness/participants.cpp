@@ -40,7 +40,8 @@ struct OldTopic {
     return false;
   }
   void leaves(Effects& effects) const {
-    check::change_sent<FetchReply>(effects, [&](FetchReply& reply) { reply.log_start = deleted; });
+    properties::change_sent<FetchReply>(effects,
+                                        [&](FetchReply& reply) { reply.log_start = deleted; });
   }
 };
 DSYS_DESCRIBE(OldTopic, deleted)
@@ -51,7 +52,8 @@ struct Hasty {
     return true;
   }
   static void leaves(Effects& effects) {
-    check::change_sent<Produce>(effects, [](Produce& produce) { produce.acks = Acks::leader; });
+    properties::change_sent<Produce>(effects,
+                                     [](Produce& produce) { produce.acks = Acks::leader; });
   }
 };
 BOOST_DESCRIBE_STRUCT(Hasty, (), ())
@@ -173,7 +175,7 @@ Cast log_cast(const Implementation& players, unsigned nodes, const Play& play) {
 Cast outbox_cast(const Implementation& players) {
   Cast cast = log_cast(players, 0, {});
   cast.push_back({node_id('d', 1), factory_of<QueueProtocol>(Database{})});
-  for (sim::Participant& one : cast) one.is_scripted = true;
+  for (simulator::Participant& one : cast) one.is_scripted = true;
   cast.push_back({node_id('a', 1), players(node_id('a', 1), QueueConfig{})});
   return cast;
 }
@@ -209,7 +211,7 @@ void read_outbox(Play& play, Notation& /*rest*/) {
 }
 
 // Who leads partition 0 now, for faults that strike the `leader`.
-void track_leader(const Event& event, sim::Roles& roles) {
+void track_leader(const Event& event, simulator::Roles& roles) {
   const auto* const changed = output_of<StateChanged>(event);
   if (changed != nullptr && changed->state.partition == 0) roles["leader"] = changed->state.leader;
 }

@@ -7,12 +7,12 @@ namespace {
 
 // A client's operation is a record that it publishes, from its sending to the arrival of the
 // answer.
-check::OperationMark mark_operation(const Event& event) {
+properties::OperationMark mark_operation(const Event& event) {
   if (event.kind == EventKind::send && message_of<Publish>(event) != nullptr) {
-    return check::OperationMark::begins;
+    return properties::OperationMark::begins;
   }
   const bool ends = event.kind == EventKind::deliver && message_of<Published>(event) != nullptr;
-  return ends ? check::OperationMark::ends : check::OperationMark::none;
+  return ends ? properties::OperationMark::ends : properties::OperationMark::none;
 }
 
 }  // namespace
@@ -30,7 +30,7 @@ const problem::Problem& problem() {
        .engine = "kafka",
        .patience = {.long_time = 600ms},
        .alternatives_flag = "--delivery",
-       .protocol = bridge::types_of_protocol<
+       .protocol = node_protocol::types_of_protocol<
            QueueProtocol, NextPublish, WorkEnd, ReviewInterval, ReadInterval, TaskEnd,
            ExtendInterval, Receive, Handed, Extend, Delete, Insert, Inserted, InitTransactions,
            Initialised, ReadNext, Next, WriteResult, ResultWritten, EndTransaction,

@@ -66,7 +66,7 @@ struct Refused {
   Map<NodeId, Producer> all{};
 
   void observe(const Event& event) {
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       all.erase(event.node);
     } else if (const auto* const produce = sent<Produce>(event)) {
       all[event.node].used.insert({produce->origin.producer, produce->origin.epoch});
@@ -167,7 +167,7 @@ struct BuffersHaveAnEnd {
   Map<NodeId, Accepted> producers{};
 
   Reason observe(const Event& event) {
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       producers.erase(event.node);
       erase_if(held, [&](const auto& one) { return one.first.first == event.node; });
     }
@@ -225,14 +225,14 @@ struct BuffersHaveAnEnd {
 
 struct ClientsAreAnswered {
   static constexpr Duration soon = 300ms;  // for what needs nobody else, or only one answer
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Disaster& disaster;
   const Refused& refused;
   Map<Number, std::pair<NodeId, Time>> open{};
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       erase_if(open, [&](const auto& one) { return one.second.first == event.node; });
     }
     if (const auto* const publish = delivered<Publish>(event)) {
@@ -244,7 +244,7 @@ struct ClientsAreAnswered {
     }
     return reason;
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const {
     return open.empty() || disaster.has_happened ? Duration{} : done_within;
   }
@@ -348,37 +348,38 @@ std::vector<Property> answer_properties() {
   const auto tell_parked = [](NodeId /*node*/, const LaidAside& one) -> Reason {
     return fmt::format("record {} is parked", one.record.number);
   };
-  return {check::always<ClientsHearTheTruth>(
+  return {properties::always<ClientsHearTheTruth>(
               {"QU-S14", "True answers",
                "A producer says that a record is stored when a broker has said so for all copies, "
                "and that it was replaced when it was; what it has to refuse it does not send.",
                "exercise"}),
-          check::always<BuffersHaveAnEnd>(
+          properties::always<BuffersHaveAnEnd>(
               {"QU-L3", "Bounded memory",
                "Nobody holds more unfinished records than agreed, and as many before refusing one.",
                "exercise"}),
-          check::eventually<ClientsAreAnswered>(
+          properties::eventually<ClientsAreAnswered>(
               {"QU-L4", "An answer", "Whoever publishes a record is told what has become of it.",
                "exercise"}),
-          check::sometimes<RecordsAreStored>("QU-W1", "a record is stored", "A client is told so."),
-          check::seen<Processed>("QU-W2", "a record is processed", "It has its effect.",
-                                 tell_processed),
-          check::sometimes<PartitionsChangeHands>("QU-W3", "a partition changes hands",
-                                                  "Another consumer gets it."),
-          check::seen<LaidAside>("QU-W4", "a record is parked", "It can never be processed.",
-                                 tell_parked),
-          check::sometimes<RecordsAreSentAgain>("QU-W5", "a record is sent again",
-                                                "Its producer had no answer."),
-          check::sometimes<ProducersAreFenced>("QU-W6", "a producer is fenced",
-                                               "Another one has its name."),
-          check::sometimes<AnotherLeads>("QU-W7", "another broker leads",
-                                         "The leader of a partition changes.")};
+          properties::sometimes<RecordsAreStored>("QU-W1", "a record is stored",
+                                                  "A client is told so."),
+          properties::seen<Processed>("QU-W2", "a record is processed", "It has its effect.",
+                                      tell_processed),
+          properties::sometimes<PartitionsChangeHands>("QU-W3", "a partition changes hands",
+                                                       "Another consumer gets it."),
+          properties::seen<LaidAside>("QU-W4", "a record is parked", "It can never be processed.",
+                                      tell_parked),
+          properties::sometimes<RecordsAreSentAgain>("QU-W5", "a record is sent again",
+                                                     "Its producer had no answer."),
+          properties::sometimes<ProducersAreFenced>("QU-W6", "a producer is fenced",
+                                                    "Another one has its name."),
+          properties::sometimes<AnotherLeads>("QU-W7", "another broker leads",
+                                              "The leader of a partition changes.")};
 }
 
 std::vector<Property> properties() {
-  return check::in_order({log_properties(), work_properties(), ownership_properties(),
-                          follower_properties(), asking_properties(), answer_properties(),
-                          broker_properties(), beside_properties()});
+  return properties::in_order({log_properties(), work_properties(), ownership_properties(),
+                               follower_properties(), asking_properties(), answer_properties(),
+                               broker_properties(), beside_properties()});
 }
 
 }  // namespace dsys::queue

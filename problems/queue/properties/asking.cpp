@@ -53,7 +53,7 @@ class Repetitions {
 
 struct LeadersAreAskedInOrder {
   static constexpr Duration patience = 300ms;  // so long the one before may still be asked
-  const check::Calm& calm;
+  const properties::Calm& calm;
   Map<NodeId, std::vector<NodeId>> leaders{};
   Map<std::tuple<NodeId, Partition, NodeId>, Time> replaced_at{};
   Repetitions repetitions{};
@@ -90,7 +90,7 @@ struct LeadersAreAskedInOrder {
 }  // namespace
 
 std::vector<Property> asking_properties() {
-  return {check::always<LeadersAreAskedInOrder>(
+  return {properties::always<LeadersAreAskedInOrder>(
       {"QU-S18", "Whom to ask",
        "Only the leader of a partition is asked about it, and of records that are sent again the "
        "first comes first.",

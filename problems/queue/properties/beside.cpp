@@ -22,7 +22,7 @@ struct RowsAreEvents {
     if (const auto* const row = output_of<RowWritten>(event)) rows[row->number] = event.time;
     return std::nullopt;
   }
-  Reason finish(const check::Ending& ending) const {
+  Reason finish(const properties::Ending& ending) const {
     Map<Number, Time> missing = rows;
     for (const auto& log : logs.all) {
       for (const auto& one : log.second) {
@@ -58,7 +58,7 @@ struct OneWorksOnAMessage {
 
   Reason observe(const Event& event) {
     if (event.kind == EventKind::timer) seen_at[event.node] = event.time;
-    if (check::is_crash(event) || output_of<Done>(event) != nullptr) works.erase(event.node);
+    if (properties::is_crash(event) || output_of<Done>(event) != nullptr) works.erase(event.node);
     const auto own = works.find(event.node);
     if (sent<Extend>(event) != nullptr && own != works.end()) own->second.claimed_at = event.time;
     const auto* const handed = delivered<Handed>(event);
@@ -100,23 +100,23 @@ struct MessagesComeAgain {
 }  // namespace
 
 std::vector<Property> beside_properties() {
-  return {check::eventually<RowsAreEvents>(
+  return {properties::eventually<RowsAreEvents>(
               {"QU-S9", "Row and event",
                "Each row of a service's database is published, and nothing else.", "exercise"}),
-          check::eventually<OneWorksOnAMessage>(
+          properties::eventually<OneWorksOnAMessage>(
               {"QU-S15", "One worker at a time",
                "A message of a queue is worked on by one worker, as long as that one is there.",
                "Amazon SQS, visibility time-out"}),
-          check::eventually<ResultsAreReadOnce>(
+          properties::eventually<ResultsAreReadOnce>(
               {"QU-S16", "One result",
                "Each record has one result for those who read the next topic.", "KIP-98"}),
-          check::sometimes<MessagesComeAgain>("QU-W8", "a message is handed out again",
-                                              "Nobody has deleted it in time."),
-          check::seen<ResultSeen>("QU-W9", "a result is read", "It was committed.",
-                                  [](NodeId node, const ResultSeen& one) -> Reason {
-                                    return fmt::format("{} reads the result of record {}", node,
-                                                       one.number);
-                                  })};
+          properties::sometimes<MessagesComeAgain>("QU-W8", "a message is handed out again",
+                                                   "Nobody has deleted it in time."),
+          properties::seen<ResultSeen>("QU-W9", "a result is read", "It was committed.",
+                                       [](NodeId node, const ResultSeen& one) -> Reason {
+                                         return fmt::format("{} reads the result of record {}",
+                                                            node, one.number);
+                                       })};
 }
 
 }  // namespace dsys::queue

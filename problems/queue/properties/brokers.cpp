@@ -141,12 +141,12 @@ struct BrokersTellTheTruth {
 
 struct ReadersAreAnswered {
   using Question = std::tuple<NodeId, NodeId, Partition>;
-  const check::Calm& calm;
+  const properties::Calm& calm;
   Map<Question, Time> open{};
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       erase_if(open, [&](const auto& one) { return std::get<0>(one.first) == event.node; });
     }
     if (const auto* const fetch = delivered<Fetch>(event)) {
@@ -186,7 +186,7 @@ struct Reigns {
   Map<std::pair<NodeId, Partition>, Reign> all{};
 
   void observe(const Event& event) {
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       erase_if(all, [&](const auto& one) { return one.first.first == event.node; });
     } else if (const auto* const told = delivered<PartitionStates>(event)) {
       for (const PartitionState& one : told->partitions) adopt(event.node, one.partition);
@@ -261,7 +261,7 @@ struct WritersAreToldAtOnce {
     std::optional<Time> since{};
   };
   const Roles& roles;
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const ToldStates& states;
   const Reigns& reigns;
   Set<Asked> come{};  // to this broker, from a producer or from another broker
@@ -269,7 +269,7 @@ struct WritersAreToldAtOnce {
 
   Reason observe(const Event& event) {
     Reason reason = event.kind == EventKind::timer ? judge(event.time) : std::nullopt;
-    if (check::is_crash(event)) {
+    if (properties::is_crash(event)) {
       erase_if(waiting, [&](const auto& one) { return std::get<0>(one.first) == event.node; });
     } else if (const auto* const produce = delivered<Produce>(event)) {
       const Asked asked = asked_of(event.node, produce->partition, produce->origin);
@@ -332,15 +332,15 @@ struct WritersAreToldAtOnce {
 }  // namespace
 
 std::vector<Property> broker_properties() {
-  return {check::always<BrokersTellTheTruth>(
+  return {properties::always<BrokersTellTheTruth>(
               {"QU-S17", "Leaders serve",
                "Only who was told that it leads serves; a record is where its producer was told "
                "that it is; and a refusal has its reason.",
                "exercise"}),
-          check::eventually<ReadersAreAnswered>(
+          properties::eventually<ReadersAreAnswered>(
               {"QU-L6", "A word for readers",
                "Who reads from a broker is answered, also if it does not lead.", "exercise"}),
-          check::eventually<WritersAreToldAtOnce>(
+          properties::eventually<WritersAreToldAtOnce>(
               {"QU-L7", "A word for writers",
                "A producer is told at once when all copies have its record, or why it is refused; "
                "not only when it asks again.",

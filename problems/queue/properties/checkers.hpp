@@ -15,10 +15,10 @@
 
 namespace dsys::queue {
 
-using check::delivered;
-using check::Reason;
-using check::sent;
-using check::value_at;
+using properties::delivered;
+using properties::Reason;
+using properties::sent;
+using properties::value_at;
 
 std::vector<Property> log_properties();
 std::vector<Property> work_properties();
@@ -74,7 +74,7 @@ struct ToldStates {
         PartitionState& known = latest[{event.node, one.partition}];
         if (one.epoch > known.epoch) known = one;
       }
-    } else if (check::is_crash(event)) {
+    } else if (properties::is_crash(event)) {
       lives.erase(event.node);
       erase_if(latest, [&](const auto& one) { return one.first.first == event.node; });
     }
@@ -87,13 +87,13 @@ struct ToldStates {
 };
 
 // Whether all nodes under test are there and hear everybody.
-inline bool all_are_well(const check::Calm& calm) {
+inline bool all_are_well(const properties::Calm& calm) {
   return calm.up().size() == calm.members().size() && calm.all_connected() &&
          calm.links_are_whole();
 }
 
 // Whether nothing at all has gone wrong so far.
-inline bool is_undisturbed(const check::Calm& calm) {
+inline bool is_undisturbed(const properties::Calm& calm) {
   return calm.since() == Time{} && all_are_well(calm);
 }
 

@@ -23,7 +23,7 @@ struct LaggardsLeave {
     Time at{};
   };
   const Roles& roles;
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const ToldStates& told;
   Map<Partition, PartitionState> states{};
   Map<std::pair<Partition, NodeId>, Time> heard{};   // by the leader; and when it was told
@@ -151,7 +151,7 @@ struct CopiesAreComplete {
   Map<Partition, Known> all{};
 
   Reason observe(const Event& event) {
-    if (check::is_boot(event)) {
+    if (properties::is_boot(event)) {
       for (auto& [partition, copies] : all) {
         copies.complete.erase(event.node);
         copies.begun[event.node] = copies.state.epoch;
@@ -245,7 +245,7 @@ struct FollowersCatchUp {
   };
   static constexpr Duration patience = done_within / 2;
   static constexpr unsigned answers_max = 3;  // some may be copies
-  const check::Calm& calm;
+  const properties::Calm& calm;
   Map<std::pair<NodeId, Partition>, Question> open{};
 
   Reason observe(const Event& event) {
@@ -276,16 +276,17 @@ struct FollowersCatchUp {
 
 std::vector<Property> follower_properties() {
   return {
-      check::always<CopiesAreComplete>({"QU-S12", "Complete copies",
-                                        "Whoever is in sync has all that is committed: it joins "
-                                        "with that, and drops none of it.",
-                                        "KIP-101"}),
-      check::always<LaggardsLeave>(
+      properties::always<CopiesAreComplete>(
+          {"QU-S12", "Complete copies",
+           "Whoever is in sync has all that is committed: it joins "
+           "with that, and drops none of it.",
+           "KIP-101"}),
+      properties::always<LaggardsLeave>(
           {"QU-L5", "In sync",
            "A leader wants a follower out of the ISR when that has been behind for too long, and "
            "not before.",
            "KIP-497"}),
-      check::eventually<FollowersCatchUp>(
+      properties::eventually<FollowersCatchUp>(
           {"QU-L9", "Catching up",
            "A follower that hears its leader gets the same log, whatever it had before.",
            "KIP-101"})};

@@ -23,7 +23,7 @@ constexpr Duration round_time = 400ms;
 
 struct NothingAcknowledgedIsLost {
   static constexpr Duration patience = 3 * round_time / 2;
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Disaster& disaster;
   const Logs& logs;
   Map<Number, std::pair<NodeId, Time>> told{};  // who has said that it is stored, and when
@@ -41,7 +41,7 @@ struct NothingAcknowledgedIsLost {
     }
     return reason;
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const { return told.empty() ? Duration{} : patience; }
 
   Reason judge(Time now) const {
@@ -133,7 +133,7 @@ struct Publications {
   std::uint64_t count = 0;
 
   void observe(const Event& event) {
-    if (check::is_boot(event)) ++starts[event.node];
+    if (properties::is_boot(event)) ++starts[event.node];
     const auto* const one = delivered<Publish>(event);
     if (one == nullptr) return;
     Accepted& accepted = all[one->number];
@@ -257,22 +257,22 @@ struct OldInstancesAreShutOut {
 
 std::vector<Property> log_properties() {
   return {
-      check::eventually<NothingAcknowledgedIsLost>(
+      properties::eventually<NothingAcknowledgedIsLost>(
           {"QU-S1", "Durability", "What a client was told is stored is still there at the end.",
            "Kafka, design: replication"}),
-      check::always<EachIsStoredOnce, check::Searched::yes>(
+      properties::always<EachIsStoredOnce, properties::Searched::yes>(
           {"QU-S2", "No duplicates", "A record that was published once is stored once.", "KIP-98"}),
-      check::always<OrderIsKept, check::Searched::yes>(
+      properties::always<OrderIsKept, properties::Searched::yes>(
           {"QU-S3", "Order",
            "Records of a producer are in a partition in the order in which it accepted them, "
            "and all of a key in one partition.",
            "Kafka, design: message delivery semantics"}),
-      check::always<OnlyWhatIsCommittedCounts, check::Searched::yes>(
+      properties::always<OnlyWhatIsCommittedCounts, properties::Searched::yes>(
           {"QU-S8", "Visibility",
            "Only what all in-sync replicas have is read, or acknowledged to who waits for all; and "
            "it is never replaced.",
            "Kafka, design: replication"}),
-      check::always<OldInstancesAreShutOut>(
+      properties::always<OldInstancesAreShutOut>(
           {"QU-S11", "Fencing",
            "When a producer's successor has stored a record, its own are refused there.",
            "KIP-98"})};

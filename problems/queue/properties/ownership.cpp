@@ -29,7 +29,7 @@ struct OnlyTheOwnerWorks {
 
   Reason observe(const Event& event) {
     if (roles.with(event.node, Role::consumer) == nullptr) return std::nullopt;
-    if (check::is_crash(event)) members.erase(event.node);
+    if (properties::is_crash(event)) members.erase(event.node);
     Member& member = members[event.node];
     if (const auto* const told = delivered<HeartbeatReply>(event)) {
       note_assignment(member, *told);
@@ -73,7 +73,7 @@ struct OnlyTheOwnerWorks {
 struct SharesAreEven {
   static constexpr Duration moment = 300ms;
   const Roles& roles;
-  const check::Calm& calm;
+  const properties::Calm& calm;
   Map<NodeId, Map<Partition, Time>> read{};
 
   Reason observe(const Event& event) {
@@ -83,7 +83,7 @@ struct SharesAreEven {
     return std::nullopt;
   }
   Duration waits_for() const { return read.empty() ? Duration{} : done_within + moment; }
-  Reason finish(const check::Ending& ending) const {
+  Reason finish(const properties::Ending& ending) const {
     const bool is_known = all_are_well(calm) && ending.time - calm.since() > done_within + moment;
     if (!is_known) return std::nullopt;
     Map<NodeId, std::size_t> counts;
@@ -127,7 +127,7 @@ struct EachStartIsANewLife {
                        origin.epoch);
   }
   Reason observe(const Event& event) {
-    if (check::is_boot(event))
+    if (properties::is_boot(event))
       earlier[event.node].insert_all(std::exchange(latest[event.node], {}));
     if (const auto* const reply = sent<InitProducerReply>(event)) {
       named[{reply->producer, reply->epoch}] = reply->life;
@@ -180,7 +180,7 @@ struct Handovers {
 // Three times its interval: a clock may run half as fast.
 struct EverybodyShowsSigns {
   const Roles& roles;
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const ToldStates& states;
   const Handovers& handovers;
   Map<NodeId, Time> latest{};
@@ -196,7 +196,7 @@ struct EverybodyShowsSigns {
     if (const auto* const fetch = sent<ReplicaFetch>(event)) {
       asked[{event.node, fetch->partition}] = event.time;
     }
-    if (check::is_crash(event)) latest.erase(event.node);
+    if (properties::is_crash(event)) latest.erase(event.node);
     const bool is_sign =
         sent<Heartbeat>(event) != nullptr || sent<BrokerHeartbeat>(event) != nullptr;
     if (is_sign && is_under_test(event.node)) latest[event.node] = event.time;
@@ -248,18 +248,18 @@ struct EverybodyShowsSigns {
 
 std::vector<Property> ownership_properties() {
   return {
-      check::always<OnlyTheOwnerWorks, check::Searched::yes>(
+      properties::always<OnlyTheOwnerWorks, properties::Searched::yes>(
           {"QU-S6", "One owner",
            "A consumer works on partitions that are its own, and stops when it has said that it "
            "knows of the next assignment.",
            "KIP-848"}),
-      check::always<EachStartIsANewLife>(
+      properties::always<EachStartIsANewLife>(
           {"QU-S13", "A new life", "Whoever starts anew says so by a number that it has never had.",
            "KIP-631"}),
-      check::eventually<SharesAreEven>({"QU-Q1", "Balance",
-                                        "No consumer reads two partitions more than another one.",
-                                        "KIP-54"}),
-      check::always<EverybodyShowsSigns>(
+      properties::eventually<SharesAreEven>(
+          {"QU-Q1", "Balance", "No consumer reads two partitions more than another one.",
+           "KIP-54"}),
+      properties::always<EverybodyShowsSigns>(
           {"QU-L8", "Signs of life",
            "Whoever is there says so as often as agreed, since others are waiting to take its "
            "place; a consumer says at once that it gives a partition up; and followers ask their "

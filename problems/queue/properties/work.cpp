@@ -20,7 +20,7 @@ namespace {
 
 struct NothingIsSkipped {
   const Roles& roles;
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Logs& logs;
   Set<Number> done{};
 
@@ -29,7 +29,7 @@ struct NothingIsSkipped {
     if (const auto* const one = output_of<LaidAside>(event)) done.insert(one->record.number);
     return std::nullopt;
   }
-  Reason finish(const check::Ending& ending) const {
+  Reason finish(const properties::Ending& ending) const {
     if (!roles.has(Role::consumer) || !all_are_well(calm)) return std::nullopt;
     for (const auto& [partition, log] : logs.all) {
       for (const auto& [offset, reading] : log) {
@@ -57,7 +57,7 @@ struct NothingIsSkipped {
 
 struct SomebodyWorks {
   const Roles& roles;
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Logs& logs;
   const Progress& progress;
   Map<Partition, Offset> committed{};
@@ -102,7 +102,7 @@ struct EffectsHappenOnce {
   Map<Place, std::uint64_t> ids{};
   Reason other_id{};  // told at the end: an effect that happens twice is the better story
 
-  Reason finish(const check::Ending& /*ending*/) const { return other_id; }
+  Reason finish(const properties::Ending& /*ending*/) const { return other_id; }
 
   void note_id(NodeId node, const Apply& work) {
     const std::uint64_t first =
@@ -148,7 +148,7 @@ class Bookmarks {
   Reason judge(const Event& event, const Map<Partition, Offset>& committed) {
     if (const auto* const reply = delivered<HeartbeatReply>(event)) {
       note_assignment(event.node, *reply);
-    } else if (check::is_crash(event)) {
+    } else if (properties::is_crash(event)) {
       erase_if(first_, [&](const auto& one) { return one.first.first == event.node; });
     } else if (const auto* const fetch = sent<Fetch>(event)) {
       return judge_read(event.node, *fetch);
@@ -215,7 +215,7 @@ class Bookmarks {
 
 struct OffsetsSayWhatIsDone {
   const Roles& roles;
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Progress& progress;
   Map<Partition, Offset> committed{};
   Map<Partition, Time> behind_since{};  // what is committed, behind what is finished
@@ -241,7 +241,7 @@ struct OffsetsSayWhatIsDone {
                        one->offset, one->partition, end);
   }
   // A restart now would repeat what is finished.
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const { return behind_since.empty() ? Duration{} : done_within; }
 
   Reason judge(Time now) const {
@@ -371,26 +371,26 @@ struct PoisonIsParked {
 
 std::vector<Property> work_properties() {
   return {
-      check::eventually<NothingIsSkipped>({"QU-S4", "At least once",
-                                           "Each record is processed, or parked.",
-                                           "Kafka, design: message delivery semantics"}),
-      check::always<EffectsHappenOnce>(
+      properties::eventually<NothingIsSkipped>({"QU-S4", "At least once",
+                                                "Each record is processed, or parked.",
+                                                "Kafka, design: message delivery semantics"}),
+      properties::always<EffectsHappenOnce>(
           {"QU-S5", "Once", "A record has its effect once, whoever works on it, and how often.",
            "exercise"}),
-      check::always<OffsetsSayWhatIsDone>(
+      properties::always<OffsetsSayWhatIsDone>(
           {"QU-S7", "Offsets",
            "The committed offset is that of the first record that is not finished.",
            "KafkaConsumer, offsets and consumer position"}),
-      check::always<KeysKeepTheirOrder>(
+      properties::always<KeysKeepTheirOrder>(
           {"QU-S10", "Order of work",
            "What is processed is in the log, and records of one key in their order.", "exercise"}),
-      check::eventually<SomebodyWorks>(
+      properties::eventually<SomebodyWorks>(
           {"QU-L1", "Takeover", "The partitions of a consumer that is gone go to another one.",
            "KIP-848"}),
-      check::always<PoisonIsParked>({"QU-L2", "Poison",
-                                     "A record that fails is tried again after a pause, and "
-                                     "parked after as many attempts as agreed.",
-                                     "exercise"})};
+      properties::always<PoisonIsParked>({"QU-L2", "Poison",
+                                          "A record that fails is tried again after a pause, and "
+                                          "parked after as many attempts as agreed.",
+                                          "exercise"})};
 }
 
 }  // namespace dsys::queue

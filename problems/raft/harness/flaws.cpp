@@ -124,12 +124,13 @@ void impersonate_leader(const Input& input, Effects& effects) {
 }
 
 void strip_entries(const Input& /*input*/, Effects& effects) {
-  check::change_sent<AppendEntries>(effects, [](AppendEntries& append) { append.entries.clear(); });
+  properties::change_sent<AppendEntries>(effects,
+                                         [](AppendEntries& append) { append.entries.clear(); });
 }
 
 // The vote goes to the current leader, whom the voter has just forgotten.
 void lose_votes(const Input& /*input*/, Effects& effects) {
-  check::drop_sent<RequestVoteReply>(effects);
+  properties::drop_sent<RequestVoteReply>(effects);
 }
 
 void write_nothing(const Input& /*input*/, Effects& effects) {
@@ -139,7 +140,7 @@ void write_nothing(const Input& /*input*/, Effects& effects) {
 }
 
 void forget_vote(const Input& /*input*/, Effects& effects) {
-  check::change_written<HardState>(effects, [](HardState& state) { state.voted_for.reset(); });
+  properties::change_written<HardState>(effects, [](HardState& state) { state.voted_for.reset(); });
 }
 
 // --- Detours ---
@@ -153,7 +154,7 @@ struct VotesInOldTerms {
   }
 
   void leaves(Effects& effects) {
-    check::change_sent<RequestVoteReply>(effects, [&](RequestVoteReply& reply) {
+    properties::change_sent<RequestVoteReply>(effects, [&](RequestVoteReply& reply) {
       if (asked && asked->second < reply.term) reply = {asked->second, true};
     });
     asked.reset();
@@ -176,8 +177,8 @@ struct QuietedByAnyRequest {
   void leaves(Effects& effects) {
     for (const Effect& effect : effects) {
       if (!std::holds_alternative<SetTimer>(effect)) continue;
-      leads = check::timer_set<HeartbeatInterval>(effect) != nullptr ||
-              check::timer_set<QuorumCheck>(effect) != nullptr;
+      leads = properties::timer_set<HeartbeatInterval>(effect) != nullptr ||
+              properties::timer_set<QuorumCheck>(effect) != nullptr;
     }
     if (quiet && !leads) {
       effects.push_back(SetTimer{RaftProtocol::Timer(ElectionTimeout{}).shared(), *quiet});
@@ -187,7 +188,7 @@ struct QuietedByAnyRequest {
 };
 
 // In the order in which an answer grows: election, replication, commitment, disk, clients.
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "raft.self-compare",
      .story =
          "The voter compares its log with itself instead of with the candidate's, so a server with "
@@ -318,7 +319,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
      .story = "A follower confirms an entry first and syncs it to its disk afterwards.",
      .exposures = {{"RF-S7", "lost-entry", 1}, {"RF-S4", "lost-entry", 1}},
      .exploration = "lost-power",
-     .bend = check::sync_last},
+     .bend = properties::sync_last},
     {.id = "raft.local-read",
      .story = "A leader answers reads from its own state without asking whether it still leads.",
      .exposures = {{"RF-S8", "stale-read", 1}, {"RF-S17", "stale-read", 1}},
@@ -339,11 +340,11 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(server_of, reference_rules);
+  return properties::implementation_of(server_of, reference_rules);
 }
 
 std::vector<Flaw> flaws() {
-  return check::flaws_of(flaw_rows, server_of, reference_rules);
+  return properties::flaws_of(flaw_rows, server_of, reference_rules);
 }
 
 }  // namespace dsys::raft

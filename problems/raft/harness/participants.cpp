@@ -74,7 +74,7 @@ void read_send(Play& play, Notation& rest) {
 }
 
 void put_puppet_among(Cast& servers, const PuppetPlan& plan) {
-  const auto server = std::ranges::find(servers, plan.name, &sim::Participant::id);
+  const auto server = std::ranges::find(servers, plan.name, &simulator::Participant::id);
   if (server == servers.end() || plan.name == drilled_server) {
     throw UsageError(fmt::format(
         "a puppet must name a server other than n1, as in `puppet n2`; this run has nodes={}",
@@ -134,7 +134,7 @@ Cast cast_of(const Implementation& players, unsigned nodes, const Play& play) {
   return cast;
 }
 
-void track_leader(const Event& event, sim::Roles& roles) {
+void track_leader(const Event& event, simulator::Roles& roles) {
   if (output_of<BecameLeader>(event) != nullptr) roles["leader"] = event.node;
 }
 

@@ -15,14 +15,14 @@ const problem::Problem& problem() {
        .role = "server",
        .patience = {.long_time = 500ms},
        // A server's: timers and outputs of clients are left out.
-       .protocol = bridge::types_of_protocol<RaftProtocol, NextOperation, RequestTimeout, Invoked,
-                                             Completed>,
+       .protocol = node_protocol::types_of_protocol<RaftProtocol, NextOperation, RequestTimeout,
+                                                    Invoked, Completed>,
        .all_types = &types_of<RaftProtocol>(),
        .casting = &casting(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),
-       .mark_operation = check::between<Invoked, Completed>});
+       .mark_operation = properties::between<Invoked, Completed>});
   return whole;
 }
 

@@ -37,18 +37,18 @@ struct PreVotesComeFirst {
     const auto* const state = record_of<HardState>(event);
     const bool stands = state != nullptr && state->voted_for == event.node;
     if (stands) memory.highest = std::max(memory.highest, state->term);
-    const auto* const vote = check::sent<RequestVoteReply>(event);
+    const auto* const vote = properties::sent<RequestVoteReply>(event);
     if (vote != nullptr && vote->granted) memory.voted_at = event.time;
-    const auto* const request = check::sent<RequestVote>(event);
+    const auto* const request = properties::sent<RequestVote>(event);
     if (!players.has(event.node)) {
       if (request != nullptr) memory.stood_in = request->term;
       return std::nullopt;
     }
-    if (const auto* const question = check::sent<PreVote>(event)) {
+    if (const auto* const question = properties::sent<PreVote>(event)) {
       return judge_question(memory, event.node, question->term);
     }
     if (request != nullptr) return judge_candidacy(memory, event.node, request->term);
-    const auto* const reply = check::sent<PreVoteReply>(event);
+    const auto* const reply = properties::sent<PreVoteReply>(event);
     return reply == nullptr ? std::nullopt : judge_answer(memory, event, *reply);
   }
 
@@ -153,28 +153,29 @@ struct SuccessorsAreReady {
 
   Reason observe(const Event& event) {
     if (output_of<BecameLeader>(event) != nullptr) leadership_of[event.node] = {};
-    if (const auto* const request = check::delivered<ClientRequest>(event)) {
+    if (const auto* const request = properties::delivered<ClientRequest>(event)) {
       std::uint64_t& serial = asked_of[event.node][request->command.client];
       serial = std::max(serial, request->command.serial);
     }
     if (standings.leads(event.node)) follow(leadership_of[event.node], event);
-    const bool hands_over = check::sent<TimeoutNow>(event) != nullptr && event.peer != event.node;
+    const bool hands_over =
+        properties::sent<TimeoutNow>(event) != nullptr && event.peer != event.node;
     return hands_over && players.has(event.node) ? judge(event.node, event.peer) : std::nullopt;
   }
 
   void follow(Leadership& leadership, const Event& event) {
     const Term term = standings.of(event.node).term;
-    if (const auto* const order = check::delivered<TransferLeadership>(event)) {
+    if (const auto* const order = properties::delivered<TransferLeadership>(event)) {
       leadership.chosen.insert(order->to);
       leadership.asked_before = asked_of[event.node];
       leadership.taken_since.reset();
     }
-    const auto* const reply = check::delivered<AppendEntriesReply>(event);
+    const auto* const reply = properties::delivered<AppendEntriesReply>(event);
     if (reply != nullptr && reply->success && reply->term == term) {
       Index& confirmed = leadership.confirmed_by[event.peer];
       confirmed = std::max(confirmed, reply->match_index);
     }
-    const auto* const append = check::sent<AppendEntries>(event);
+    const auto* const append = properties::sent<AppendEntries>(event);
     if (append == nullptr) return;
     leadership.sent_to = std::max(leadership.sent_to, last_index_in(*append));
     for (const Entry& entry : append->entries) {
@@ -205,13 +206,13 @@ struct SuccessorsAreReady {
 }  // namespace
 
 std::vector<Property> candidacy_properties() {
-  return {check::eventually<PreVotesComeFirst>(
+  return {properties::eventually<PreVotesComeFirst>(
               {"RF-L10", "Pre-votes",
                "A server raises its term when a majority has granted it a pre-vote, or its leader "
                "tells it to. A pre-vote changes no term, and is granted to who could win, unless a "
                "leader is heard.",
                "Ongaro thesis 4.2.3, 9.6"}),
-          check::eventually<SuccessorsAreReady>(
+          properties::eventually<SuccessorsAreReady>(
               {"RF-L11", "Handing over",
                "A leader sends TimeoutNow to the server that an operator has named to it, once "
                "that has its whole log, and takes no new commands meanwhile.",

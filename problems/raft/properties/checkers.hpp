@@ -13,9 +13,9 @@
 
 namespace dsys::raft {
 
-using check::Calm;
-using check::is_crash;
-using check::Reason;
+using properties::Calm;
+using properties::is_crash;
+using properties::Reason;
 
 std::vector<Property> safety_properties();
 std::vector<Property> election_properties();

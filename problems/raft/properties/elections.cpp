@@ -28,14 +28,14 @@ struct ElectedByAMajority {
 
   Reason observe(const Event& event) {
     if (is_crash(event)) memory_of.erase(event.node);
-    const auto* const reply = check::delivered<RequestVoteReply>(event);
+    const auto* const reply = properties::delivered<RequestVoteReply>(event);
     if (reply != nullptr && reply->granted) {
       memory_of[event.node].voters[reply->term].insert(event.peer);
     }
     if (const auto* const elected = output_of<BecameLeader>(event)) {
       return judge_elected(event.node, elected->term);
     }
-    const auto* const append = check::sent<AppendEntries>(event);
+    const auto* const append = properties::sent<AppendEntries>(event);
     if (append == nullptr || !players.has(event.node)) return std::nullopt;
     if (votes_for(event.node, append->term) >= electorate.quorum()) return std::nullopt;
     return fmt::format("{} sends an append in term {}, and has not won that term", event.node,
@@ -83,13 +83,13 @@ struct BetterLogsWin {
     if (const auto* const elected = output_of<BecameLeader>(event)) {
       leaderships.insert({event.node, elected->term});
     }
-    if (const auto* const own = check::sent<RequestVote>(event)) {
+    if (const auto* const own = properties::sent<RequestVote>(event)) {
       return judge_claim(event.node, {own->last_log_term, own->last_log_index});
     }
-    if (const auto* const own = check::sent<PreVote>(event)) {
+    if (const auto* const own = properties::sent<PreVote>(event)) {
       return judge_claim(event.node, {own->last_log_term, own->last_log_index});
     }
-    const auto* const vote = check::sent<RequestVoteReply>(event);
+    const auto* const vote = properties::sent<RequestVoteReply>(event);
     return vote != nullptr && vote->granted ? judge_vote(event) : std::nullopt;
   }
 
@@ -317,28 +317,29 @@ struct TermsNeverFall {
 
 std::vector<Property> election_properties() {
   return {
-      check::always<ElectedByAMajority>(
+      properties::always<ElectedByAMajority>(
           {"RF-S11", "Votes of a majority",
            "Whoever becomes leader of a term, once, or sends appends in it has heard votes of that "
            "term from more than half of the servers, its own included.",
            "Raft paper 5.2"}),
-      check::always<BetterLogsWin>(
+      properties::always<BetterLogsWin>(
           {"RF-S12", "Up-to-date rule",
            "A server votes for nobody whose log is behind what it has confirmed or sent itself, "
            "and a candidate says truly where its log ends.",
            "Raft paper 5.4.1"}),
-      check::always<AnswersAreTrue>(
+      properties::always<AnswersAreTrue>(
           {"RF-S15", "True answers",
            "The answer to a candidate carries the term that it asked for or a later one, and "
            "refuses with a reason.",
            "Raft paper 5.1, 5.2, figure 2"}),
-      check::always<ConfirmationsAreTrue>(
+      properties::always<ConfirmationsAreTrue>(
           {"RF-S19", "True confirmations",
            "A follower confirms exactly what an append has shown of its log, and refuses none "
            "that stands behind an entry that it has confirmed.",
            "Raft paper 5.3, figure 2"}),
-      check::always<TermsNeverFall>({"RF-S16", "Terms along a log", "Terms never fall along a log.",
-                                     "Raft paper 5.3; Ongaro thesis 3.5"})};
+      properties::always<TermsNeverFall>({"RF-S16", "Terms along a log",
+                                          "Terms never fall along a log.",
+                                          "Raft paper 5.3; Ongaro thesis 3.5"})};
 }
 
 }  // namespace dsys::raft

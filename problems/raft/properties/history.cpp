@@ -133,7 +133,7 @@ struct ClientsSeeOneMachine {
 }  // namespace
 
 Property linearizable_clients() {
-  return check::always<ClientsSeeOneMachine, check::Searched::yes>(
+  return properties::always<ClientsSeeOneMachine, properties::Searched::yes>(
       {"RF-S8", "Linearizability",
        "What clients see could have happened one command at a time, each between its request and "
        "its answer.",

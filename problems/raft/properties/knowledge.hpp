@@ -79,15 +79,15 @@ struct Standings {
     const bool leaves = event.kind == EventKind::send;
     if (!leaves && event.kind != EventKind::deliver) return;
     Standing& standing = standing_of[event.node];
-    if (const auto* const question = check::sent<PreVote>(event)) {
+    if (const auto* const question = properties::sent<PreVote>(event)) {
       reach(standing, std::max<Term>(question->term, 1) - 1);
       standing.leader.reset();
     }
     const auto term = term_of(*event.message);
     if (!term || *term < standing.term) return;
-    const bool is_told = check::delivered<TimeoutNow>(event) != nullptr;
+    const bool is_told = properties::delivered<TimeoutNow>(event) != nullptr;
     if (is_told) standing.told_in = *term;
-    const bool may_be_ignored = is_told || check::delivered<RequestVote>(event) != nullptr;
+    const bool may_be_ignored = is_told || properties::delivered<RequestVote>(event) != nullptr;
     if (!may_be_ignored) reach(standing, *term);
     if (message_of<AppendEntries>(event) == nullptr) return;
     standing.leader = leaves ? event.node : event.peer;
@@ -99,11 +99,11 @@ struct Standings {
     standing.leader.reset();
   }
 
-  const Standing& of(NodeId node) const { return check::value_at(standing_of, node); }
+  const Standing& of(NodeId node) const { return properties::value_at(standing_of, node); }
   bool leads(NodeId node) const { return of(node).leader == node; }
   // Whether the event brings an append of the leader of the receiver's term.
   bool is_from_leader(const Event& event) const {
-    const auto* const append = check::delivered<AppendEntries>(event);
+    const auto* const append = properties::delivered<AppendEntries>(event);
     return append != nullptr && append->term == of(event.node).term;
   }
   bool was_led_within(Duration time, const Event& event) const {
@@ -134,12 +134,12 @@ struct Appends {
 
   void observe(const Event& event) {
     if (is_crash(event)) links_of.erase(event.node);
-    if (const auto* const append = check::delivered<AppendEntries>(event)) {
+    if (const auto* const append = properties::delivered<AppendEntries>(event)) {
       std::vector<AppendEntries>& open = links_of[event.node][event.peer].open;
       if (open.size() == open_max) open.erase(open.begin());
       open.push_back(*append);
     }
-    const auto* const reply = check::sent<AppendEntriesReply>(event);
+    const auto* const reply = properties::sent<AppendEntriesReply>(event);
     if (reply == nullptr) return;
     Link& link = links_of[event.node][event.peer];
     if (link.open.empty()) return;
@@ -155,8 +155,8 @@ struct Appends {
 
   // Null unless the event is such an answer.
   const AppendEntries* answered_by(const Event& event) const {
-    if (check::sent<AppendEntriesReply>(event) == nullptr) return nullptr;
-    const Link& link = check::value_at(check::value_at(links_of, event.node), event.peer);
+    if (properties::sent<AppendEntriesReply>(event) == nullptr) return nullptr;
+    const Link& link = properties::value_at(properties::value_at(links_of, event.node), event.peer);
     return link.answered ? &*link.answered : nullptr;
   }
 };
@@ -229,7 +229,7 @@ struct ShownLogs {
   void observe_before(const Event& event) {
     if (!is_crash(event)) return;
     Shown& shown = shown_by[event.node];
-    for (const auto& [peer, link] : check::value_at(appends.links_of, event.node)) {
+    for (const auto& [peer, link] : properties::value_at(appends.links_of, event.node)) {
       for (const AppendEntries& append : link.open) shown.make_room_for(append);
     }
     shown.led = {};
@@ -252,7 +252,7 @@ struct ShownLogs {
     shown_by[event.node].confirmed.take(*answered);
   }
 
-  const Shown& of(NodeId node) const { return check::value_at(shown_by, node); }
+  const Shown& of(NodeId node) const { return properties::value_at(shown_by, node); }
 };
 
 }  // namespace dsys::raft

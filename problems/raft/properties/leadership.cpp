@@ -232,18 +232,18 @@ struct LeadersStay {
 }  // namespace
 
 std::vector<Property> leadership_properties() {
-  return {check::eventually<LeaderIsNotDeposed>(
+  return {properties::eventually<LeaderIsNotDeposed>(
               {"RF-L4", "No needless disruption",
                "While a majority hears a leader, nobody stands in a later term and so deposes it, "
                "neither a server that was cut off and rejoins nor one that hears nobody; and the "
                "leader does not give up.",
                "Ongaro thesis 4.2.3, 9.6"}),
-          check::eventually<DeafLeadersStepDown>({"RF-L5", "Check-quorum",
-                                                  "A leader whom no majority answers steps down.",
-                                                  "Ongaro thesis 6.2"}),
-          check::eventually<LeadersStay>({"RF-L6", "Leaders stay",
-                                          "In a calm network leaders do not come and go.",
-                                          "Raft paper 5.2, 5.6"})};
+          properties::eventually<DeafLeadersStepDown>(
+              {"RF-L5", "Check-quorum", "A leader whom no majority answers steps down.",
+               "Ongaro thesis 6.2"}),
+          properties::eventually<LeadersStay>({"RF-L6", "Leaders stay",
+                                               "In a calm network leaders do not come and go.",
+                                               "Raft paper 5.2, 5.6"})};
 }
 
 }  // namespace dsys::raft

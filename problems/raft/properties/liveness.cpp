@@ -60,7 +60,7 @@ struct SomebodyLeads {
     return judge(event.time);
   }
 
-  Reason finish(const check::Ending& ending) const {
+  Reason finish(const properties::Ending& ending) const {
     if (ending.exhausted) {
       return fmt::format("no leader at work since {}ms; the servers drown in their own messages",
                          last_seen / 1ms);
@@ -99,7 +99,7 @@ struct CommandsAreAnswered {
     return judge(event.time);
   }
 
-  Reason finish(const check::Ending& ending) const {
+  Reason finish(const properties::Ending& ending) const {
     if (ending.exhausted && !outstanding.empty()) {
       return "commands are open, and the servers drown in their own messages";
     }
@@ -138,7 +138,7 @@ struct FollowersCatchUp {
 
   Duration waits_for() const {
     const auto lags = [&](NodeId server) {
-      const std::size_t done = check::value_at(applied_at, server).size();
+      const std::size_t done = properties::value_at(applied_at, server).size();
       return is_under_test(server) && std::ranges::any_of(applied_at, [&](const auto& other) {
                return other.second.size() > done;
              });
@@ -147,7 +147,7 @@ struct FollowersCatchUp {
   }
 
   // Everything that a server applied early enough before the end is applied everywhere.
-  Reason finish(const check::Ending& ending) {
+  Reason finish(const properties::Ending& ending) {
     const bool had_time = is_whole(calm) && ending.time - calm.since() > leader_within;
     if (!had_time || ending.exhausted) return std::nullopt;
     for (const NodeId server : calm.members()) {
@@ -206,32 +206,32 @@ struct RetriesReachTheLog {
 }  // namespace
 
 std::vector<Property> liveness_properties() {
-  return {check::eventually<SomebodyLeads>(
+  return {properties::eventually<SomebodyLeads>(
               {"RF-L1", "Election",
                "While a majority is connected, a leader is at work within a few election timeouts.",
                "Raft paper 5.2, 5.6"}),
-          check::eventually<CommandsAreAnswered>(
+          properties::eventually<CommandsAreAnswered>(
               {"RF-L2", "Progress",
                "While a majority is connected and calm, every command is answered.",
                "Raft paper 5.3; Ongaro thesis 6.4"}),
-          check::eventually<FollowersCatchUp>(
+          properties::eventually<FollowersCatchUp>(
               {"RF-L3", "Catch-up",
                "A server that is connected again applies what the others have applied.",
                "Raft paper 5.3"}),
-          check::sometimes<LeadersChange>("RF-W1", "leaders change",
-                                          "Two servers lead one after the other."),
-          check::seen<Completed>("RF-W2", "commands complete", "A client gets an answer.",
-                                 [](NodeId client, const Completed& one) {
-                                   return fmt::format("command {} of {}", one.serial, client);
-                                 }),
-          check::sometimes<FollowersAreRepaired>(
+          properties::sometimes<LeadersChange>("RF-W1", "leaders change",
+                                               "Two servers lead one after the other."),
+          properties::seen<Completed>("RF-W2", "commands complete", "A client gets an answer.",
+                                      [](NodeId client, const Completed& one) {
+                                        return fmt::format("command {} of {}", one.serial, client);
+                                      }),
+          properties::sometimes<FollowersAreRepaired>(
               "RF-W3", "logs are repaired", "A follower refuses entries, and later accepts them."),
-          check::sometimes<RetriesReachTheLog>("RF-W4", "retries reach the log",
-                                               "One command of a client stands in the log twice."),
-          check::seen<BecameLeader>("RF-W5", "a leader is elected", "A server becomes leader.",
-                                    [](NodeId leader, const BecameLeader& one) {
-                                      return fmt::format("{} in term {}", leader, one.term);
-                                    })};
+          properties::sometimes<RetriesReachTheLog>(
+              "RF-W4", "retries reach the log", "One command of a client stands in the log twice."),
+          properties::seen<BecameLeader>("RF-W5", "a leader is elected", "A server becomes leader.",
+                                         [](NodeId leader, const BecameLeader& one) {
+                                           return fmt::format("{} in term {}", leader, one.term);
+                                         })};
 }
 
 }  // namespace dsys::raft

@@ -414,27 +414,27 @@ struct AnswersWereApplied {
 
 std::vector<Property> promise_properties() {
   return {
-      check::always<LeadersCountCopies>(
+      properties::always<LeadersCountCopies>(
           {"RF-S13", "Counted copies",
            "A leader takes for committed only what a majority has confirmed to it in its term, "
            "or what was committed before.",
            "Raft paper 5.3"}),
-      check::always<LeadersCommitTheirOwn>(
+      properties::always<LeadersCommitTheirOwn>(
           {"RF-S20", "Own-term rule",
            "By counting copies a leader commits only entries of its own term, and what stands "
            "before them.",
            "Raft paper 5.4.2, figure 8"}),
-      check::always<DiskComesFirst>(
+      properties::always<DiskComesFirst>(
           {"RF-S14", "The disk comes first",
            "Term, vote and entries are on the disk before a message leaves that rests on them, "
            "and a leader counts its own copy only then.",
            "Raft paper figure 2; Ongaro thesis 3.8, 10.2.1"}),
-      check::always<ReadsAreConfirmed>(
+      properties::always<ReadsAreConfirmed>(
           {"RF-S17", "Confirmed reads",
            "A read that does not go through the log is answered by a leader that a majority has "
            "obeyed since it came, and that has committed an entry of its own term.",
            "Ongaro thesis 6.4"}),
-      check::always<AnswersWereApplied>(
+      properties::always<AnswersWereApplied>(
           {"RF-S18", "Answers are applied",
            "A client is told that a command is done only by a server that has applied it, with "
            "the result that it gave.",

@@ -420,50 +420,50 @@ struct FollowersApplyWhatIsVerified {
 
 std::vector<Property> safety_properties() {
   return {
-      check::always<OneLeaderPerTerm, check::Searched::yes>(
+      properties::always<OneLeaderPerTerm, properties::Searched::yes>(
           {"RF-S1", "Election Safety", "For each term at most one server ever becomes leader.",
            "Raft paper 5.2, figure 3"}),
-      check::always<LeaderAppendsOnly, check::Searched::yes>(
+      properties::always<LeaderAppendsOnly, properties::Searched::yes>(
           {"RF-S2", "Leader Append-Only",
            "While it leads in a term, a server never changes or deletes an entry of its log.",
            "Raft paper 5.3, figure 3"}),
-      check::always<LogsMatch, check::Searched::yes>(
+      properties::always<LogsMatch, properties::Searched::yes>(
           {"RF-S3", "Log Matching",
            "Index and term determine the command and everything before it.",
            "Raft paper 5.3, figure 3"}),
-      check::always<LeadersAreComplete, check::Searched::yes>(
+      properties::always<LeadersAreComplete, properties::Searched::yes>(
           {"RF-S4", "Leader Completeness",
            "A committed entry is in the log of every leader of a later term.",
            "Raft paper 5.4, figure 3"}),
-      check::always<StateMachinesAgree, check::Searched::yes>(
+      properties::always<StateMachinesAgree, properties::Searched::yes>(
           {"RF-S5", "State Machine Safety",
            "No two servers apply different entries at one index, and each applies 1, 2, 3, ... "
            "without gaps.",
            "Raft paper 5.4.3, figure 3"}),
-      check::always<TermsAndVotesAreMonotonic, check::Searched::yes>(
+      properties::always<TermsAndVotesAreMonotonic, properties::Searched::yes>(
           {"RF-S6", "Monotonic terms, one vote",
            "A server's term never decreases, it votes once in a term, and it refuses earlier "
            "terms.",
            "Raft paper 5.1, 5.2"}),
-      check::always<PromisesSurvive, check::Searched::yes>(
+      properties::always<PromisesSurvive, properties::Searched::yes>(
           {"RF-S7", "Durability before reply",
            "After a crash or power loss a server stands by every reply that had left.",
            "Raft paper 5.6, figure 2; Ongaro thesis 3.8"}),
       linearizable_clients(),
-      check::always<EachSerialCountsOnce, check::Searched::yes>(
+      properties::always<EachSerialCountsOnce, properties::Searched::yes>(
           {"RF-S9", "Exactly once",
            "Each command of a client changes the state at most once, however often it is retried.",
            "Ongaro thesis 6.3"}),
-      check::always<FollowersApplyWhatIsVerified, check::Searched::yes>(
+      properties::always<FollowersApplyWhatIsVerified, properties::Searched::yes>(
           {"RF-S10", "Commit bound",
            "A follower applies no further than its leader has committed and has verified its log.",
            "Raft paper 5.3, figure 2, AppendEntries rule 5"})};
 }
 
 std::vector<Property> properties() {
-  return check::in_order({safety_properties(), election_properties(), promise_properties(),
-                          liveness_properties(), leadership_properties(), timing_properties(),
-                          candidacy_properties()});
+  return properties::in_order({safety_properties(), election_properties(), promise_properties(),
+                               liveness_properties(), leadership_properties(), timing_properties(),
+                               candidacy_properties()});
 }
 
 }  // namespace dsys::raft

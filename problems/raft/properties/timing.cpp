@@ -48,17 +48,17 @@ struct ElectionTimersAreKept {
     follow_timer(memory, event);
     note_restart(memory, event);
     if (!players.has(event.node)) return std::nullopt;
-    if (const auto* const question = check::sent<PreVote>(event)) {
+    if (const auto* const question = properties::sent<PreVote>(event)) {
       memory.asked_for = question->term;
       return judge_start(memory, event);
     }
-    const auto* const request = check::sent<RequestVote>(event);
+    const auto* const request = properties::sent<RequestVote>(event);
     if (request == nullptr || request->term <= memory.stood_in) return std::nullopt;
     if (auto reason = judge_start(memory, event)) return reason;
     memory.stood_in = request->term;
     return judge_draw(memory, event);
   }
-  Reason finish(const check::Ending& ending) const { return overdue(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return overdue(ending.time); }
 
   static void follow_timer(Memory& memory, const Event& event) {
     if (event.kind != EventKind::timer && event.kind != EventKind::deliver) return;
@@ -71,9 +71,9 @@ struct ElectionTimersAreKept {
       memory.quiet = why;
       memory.quiet_since = memory.restarted_at = event.time;
     };
-    if (check::sent<AppendEntries>(event) != nullptr) memory.restarted_at = event.time;
+    if (properties::sent<AppendEntries>(event) != nullptr) memory.restarted_at = event.time;
     if (standings.is_from_leader(event)) keep_quiet("heard its leader");
-    const auto* const vote = check::sent<RequestVoteReply>(event);
+    const auto* const vote = properties::sent<RequestVoteReply>(event);
     if (vote == nullptr || !vote->granted) return;
     memory.restarted_at = event.time;
     // Who has asked for a later term already may go on with that.
@@ -150,21 +150,21 @@ struct RequestsAreAnswered {
   Reason observe(const Event& event) {
     if (!players.keep_time) debts.open.clear();
     if (!players.keep_time || !players.has(event.node)) return std::nullopt;
-    const bool answers = check::sent<RequestVoteReply>(event) != nullptr ||
-                         check::sent<AppendEntriesReply>(event) != nullptr;
+    const bool answers = properties::sent<RequestVoteReply>(event) != nullptr ||
+                         properties::sent<AppendEntriesReply>(event) != nullptr;
     if (answers) debts.open.erase({event.node, event.peer});
     // Whoever hears a leader may ignore a candidate (thesis 4.2.3).
-    const auto* const request = check::delivered<RequestVote>(event);
+    const auto* const request = properties::delivered<RequestVote>(event);
     if (request != nullptr && !standings.was_led_within(beyond_any_timeout, event)) {
       owe(event, "RequestVote", request->term);
     }
-    const auto* const append = check::delivered<AppendEntries>(event);
+    const auto* const append = properties::delivered<AppendEntries>(event);
     if (append != nullptr && !standings.is_from_leader(event)) {
       owe(event, "AppendEntries", append->term);
     }
     return debts.overdue(event.time);
   }
-  Reason finish(const check::Ending& ending) const { return debts.overdue(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return debts.overdue(ending.time); }
   Duration waits_for() const { return debts.waits_for(); }
 
   void owe(const Event& event, std::string_view type, Term term) {
@@ -190,26 +190,26 @@ struct ClientsAreTold {
     if (message_of<TransferLeadership>(event) != nullptr) has_operator = true;
     if (players.has(event.node)) note_debts(event);
     if (!players.keep_time) debts.open.clear();
-    const auto* const reply = check::sent<ClientReply>(event);
+    const auto* const reply = properties::sent<ClientReply>(event);
     if (reply == nullptr) return debts.overdue(event.time);
     debts.open.erase({event.peer, reply->serial});
     if (reply->status == Status::not_leader) return judge_hint(event, reply->leader);
     if (waits_with[event.peer] == reply->serial) waits_with.erase(event.peer);
     return std::nullopt;
   }
-  Reason finish(const check::Ending& ending) const { return debts.overdue(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return debts.overdue(ending.time); }
   Duration waits_for() const { return debts.waits_for(); }
 
   void note_debts(const Event& event) {
     const bool is_input = event.kind == EventKind::timer || event.kind == EventKind::deliver;
     if (is_input) handles.erase(event.node);
     const bool leads = standings.leads(event.node);
-    if (const auto* const request = check::delivered<ClientRequest>(event)) {
+    if (const auto* const request = properties::delivered<ClientRequest>(event)) {
       handles[event.node] = event.peer;
       const bool follows = !leads && standings.of(event.node).leader;
       if (follows) owe(event, request->command, "is a follower and got");
     }
-    if (const auto* const passed_on = check::sent<ClientRequest>(event)) {
+    if (const auto* const passed_on = properties::sent<ClientRequest>(event)) {
       debts.open.erase({passed_on->command.client, passed_on->command.serial});
     }
     const auto* const applied = output_of<Applied>(event);
@@ -228,7 +228,7 @@ struct ClientsAreTold {
 
   Reason judge_hint(const Event& event, const std::optional<NodeId>& named) const {
     const std::optional<NodeId>& leader = standings.of(event.node).leader;
-    const bool answers_request = check::value_at(handles, event.node) == event.peer;
+    const bool answers_request = properties::value_at(handles, event.node) == event.peer;
     if (!named || named == leader || !answers_request || has_operator) return std::nullopt;
     if (named == event.node) {
       return fmt::format("{} does not lead, and names itself to {}", event.node, event.peer);
@@ -242,16 +242,16 @@ struct ClientsAreTold {
 }  // namespace
 
 std::vector<Property> timing_properties() {
-  return {check::eventually<ElectionTimersAreKept>(
+  return {properties::eventually<ElectionTimersAreKept>(
               {"RF-L7", "The election timer",
                "A server asks to be elected an election timeout, drawn anew, after it last heard "
                "its leader, gave its vote or asked: neither much sooner nor much later.",
                "Raft paper 5.2, figure 2"}),
-          check::eventually<RequestsAreAnswered>(
+          properties::eventually<RequestsAreAnswered>(
               {"RF-L8", "Refusals are said",
                "A candidate, and a leader of an earlier term, get an answer, also if it is no.",
                "Raft paper 5.1, figure 2"}),
-          check::eventually<ClientsAreTold>(
+          properties::eventually<ClientsAreTold>(
               {"RF-L9", "Clients are told",
                "A follower tells a client who leads, or nobody; a leader tells every client that "
                "waits for an entry of its own term which it applies.",

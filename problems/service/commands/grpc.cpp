@@ -22,7 +22,8 @@ std::string grpc_program() {
   return own.substr(0, own.rfind('/')) + "/dsys-grpc";
 }
 
-void run_grpc_program(const problem::OwnValues& values, bool json, screen::Terminal& /*terminal*/) {
+void run_grpc_program(const problem::OwnValues& values, bool json,
+                      terminal::Terminal& /*terminal*/) {
   std::vector<std::string> words{grpc_program()};
   for (const auto& [name, given] : values) {
     if (!given.empty()) words.insert(words.end(), {"--" + name, given.back()});

@@ -10,13 +10,13 @@
 namespace dsys::service {
 namespace {
 
-using check::Metric;
+using properties::Metric;
 
 std::string labels_of(NodeId caller, const CallerBook& book) {
   return fmt::format(R"(caller="{}",service="{}")", caller, book.config.service);
 }
 
-class Metrics final : public check::Summary {
+class Metrics final : public properties::Summary {
  public:
   void observe(const Event& event) override {
     now_ = event.time;
@@ -27,7 +27,7 @@ class Metrics final : public check::Summary {
     }
     CallerBook* const book = books_.open(event);
     if (book == nullptr) return;
-    if (check::is_boot(event)) begin_series(labels_of(event.node, *book));
+    if (properties::is_boot(event)) begin_series(labels_of(event.node, *book));
     if (const Request* const request = book->request_of(event)) count(event, *book, *request);
     book->enter(event);
   }
@@ -71,7 +71,7 @@ class Metrics final : public check::Summary {
       const std::string labels = labels_of(caller, book);
       open.add(labels, static_cast<double>(book.open_requests.size()));
       instances.add(labels, static_cast<double>(book.listed.size()));
-      ages.add(labels, check::seconds_of(now_ - book.taken_at));
+      ages.add(labels, properties::seconds_of(now_ - book.taken_at));
       for (const NodeId address : book.listed) {
         const Health health = book.health_of(address);
         const bool is_closed = health.failures_least < book.config.open_after;
@@ -89,13 +89,13 @@ class Metrics final : public check::Summary {
   Metric retries_{"service_retries_total", "Attempts after the first, by how the last one ended."};
   Metric answers_{"registry_answers_total",
                   "Lists, changes and refusals that a registry has sent."};
-  check::Histogram durations_{"service_request_duration_seconds",
-                              "From a request to its answer, retries included."};
+  properties::Histogram durations_{"service_request_duration_seconds",
+                                   "From a request to its answer, retries included."};
 };
 
 }  // namespace
 
-std::unique_ptr<check::Summary> make_metrics() {
+std::unique_ptr<properties::Summary> make_metrics() {
   return std::make_unique<Metrics>();
 }
 

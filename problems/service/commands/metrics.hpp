@@ -8,6 +8,6 @@
 
 namespace dsys::service {
 
-std::unique_ptr<check::Summary> make_metrics();
+std::unique_ptr<properties::Summary> make_metrics();
 
 }  // namespace dsys::service

@@ -82,7 +82,7 @@ Question read_question(const OwnValues& values) {
   return question;
 }
 
-void show(const OwnValues& values, bool json, screen::Terminal& terminal) {
+void show(const OwnValues& values, bool json, terminal::Terminal& terminal) {
   const Question question = read_question(values);
   const bool csv = is_given(values, "csv");
   if (csv && json) throw UsageError("--csv and --json: give one of the two");

@@ -12,8 +12,8 @@
 namespace dsys::service::storm {
 namespace {
 
-using screen::Style;
-using screen::Terminal;
+using terminal::Style;
+using terminal::Terminal;
 
 constexpr int seconds_a_mark = 2;
 

@@ -11,11 +11,12 @@ namespace dsys::service::storm {
 
 // At most 30 lines of 80 columns.
 void print_screen(const Question& question, const std::vector<Row>& rows,
-                  screen::Terminal& terminal);
+                  terminal::Terminal& terminal);
 
-void print_json(const Question& question, const std::vector<Row>& rows, screen::Terminal& terminal);
+void print_json(const Question& question, const std::vector<Row>& rows,
+                terminal::Terminal& terminal);
 
 // A line for each system and second.
-void print_csv(const std::vector<Row>& rows, screen::Terminal& terminal);
+void print_csv(const std::vector<Row>& rows, terminal::Terminal& terminal);
 
 }  // namespace dsys::service::storm

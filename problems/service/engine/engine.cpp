@@ -15,9 +15,9 @@ namespace {
 
 constexpr NodeId etcd_seat = node_id('r', 1);
 
-class RegistryVenue final : public live::Venue {
+class RegistryVenue final : public engines::Venue {
  public:
-  RegistryVenue(net::Site& site, const live::Setting& setting, const Scenario& /*scenario*/)
+  RegistryVenue(net::Site& site, const engines::Setting& setting, const Scenario& /*scenario*/)
       : etcd_(site, setting, etcd_seat) {}
 
   NodeFactory configure(NodeId self, const Value& config, const Implementation& given) override {
@@ -42,13 +42,13 @@ class RegistryVenue final : public live::Venue {
   void tidy_up() override { etcd_.tidy_up(); }
 
  private:
-  live::Etcd etcd_;
+  engines::Etcd etcd_;
   Tenancy tenancy_;
 };
 
-std::vector<live::SetAside> not_played_on_etcd() {
-  live::SetAside of_registries{.why = "it tests the registry that etcd replaces"};
-  live::SetAside of_moments{.why = "it is made for exact moments, which only the simulator has"};
+std::vector<engines::SetAside> not_played_on_etcd() {
+  engines::SetAside of_registries{.why = "it tests the registry that etcd replaces"};
+  engines::SetAside of_moments{.why = "it is made for exact moments, which only the simulator has"};
   for (const Scenario& one : problem().scenarios) {
     const bool judges_registry = std::ranges::count(one.properties, "SV-S1") > 0;
     if (judges_registry) {
@@ -68,7 +68,7 @@ std::vector<live::SetAside> not_played_on_etcd() {
            "it is a flaw of the registry that etcd replaces"}};
 }
 
-std::vector<live::RealFlaw> real_flaws() {
+std::vector<engines::RealFlaw> real_flaws() {
   return {{"service.retry-same", {"SV-L1", "still-listed"}},
           {"service.first-instance", {"SV-S5", "shares"}},
           {"service.empty-panic", {"SV-S6", "nobody"}},
@@ -90,8 +90,8 @@ std::vector<live::RealFlaw> real_flaws() {
 
 }  // namespace
 
-const live::Engine& engine() {
-  static const live::Engine on_etcd{
+const engines::Engine& engine() {
+  static const engines::Engine on_etcd{
       .problem = problem(),
       .members = {1, 3},
       .takes_endpoints = true,
@@ -105,7 +105,7 @@ const live::Engine& engine() {
       .not_played = not_played_on_etcd(),
       .flaws = real_flaws(),
       .fit = fit_to_etcd,
-      .make_venue = live::venue_of<RegistryVenue>,
+      .make_venue = engines::venue_of<RegistryVenue>,
       .is_punctual = true};
   return on_etcd;
 }

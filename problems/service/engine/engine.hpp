@@ -5,6 +5,6 @@
 
 namespace dsys::service {
 
-const live::Engine& engine();
+const engines::Engine& engine();
 
 }  // namespace dsys::service

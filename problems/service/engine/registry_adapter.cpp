@@ -66,7 +66,7 @@ void RegistrySeat::grant(NodeId from, Tenant& tenant) {
       {"TTL",
        std::to_string(seconds)}}.dump();
   ask("lease/grant", request, [this, from, lease, &tenant](auto& context, const Datum& said) {
-    const Duration ttl = live::number_in(said, "TTL") * 1s;
+    const Duration ttl = engines::number_in(said, "TTL") * 1s;
     if (ttl <= 0s || tenant.lease != 0 || tenant.has_left) return;
     tenant = {.registration = tenant.registration,
               .lease = lease,
@@ -79,7 +79,7 @@ void RegistrySeat::grant(NodeId from, Tenant& tenant) {
 void RegistrySeat::put(NodeId from, Tenant& tenant) {
   const std::string request = put_request(etcd_.space(), tenant.registration, tenant.lease);
   ask("kv/put", request, [from, lease = tenant.lease, &tenant](auto& context, const Datum& said) {
-    if (!live::error_in(said).empty() || tenant.lease != lease) return;
+    if (!engines::error_in(said).empty() || tenant.lease != lease) return;
     tenant.has_key = true;
     context.send(from, Registered{tenant.registration.instance.id});
   });
@@ -88,8 +88,8 @@ void RegistrySeat::put(NodeId from, Tenant& tenant) {
 // A lease that is over cannot be renewed: the instance begins again with a new one.
 void RegistrySeat::renew(NodeId from, Tenant& tenant) {
   const auto hear = [this, from, lease = tenant.lease, &tenant](auto& context, const Datum& said) {
-    if (!live::error_in(said).empty() || tenant.lease != lease || tenant.has_left) return;
-    if (live::number_in(said, "TTL") <= 0) {
+    if (!engines::error_in(said).empty() || tenant.lease != lease || tenant.has_left) return;
+    if (engines::number_in(said, "TTL") <= 0) {
       tenant.lease = 0;
       return grant(from, tenant);
     }
@@ -107,7 +107,7 @@ void RegistrySeat::handle(ServiceContext& context, NodeId from, const Deregistra
   const Deregistered receipt{message.id};
   if (tenant.lease == 0) return context.send(from, receipt);
   ask("lease/revoke", lease_request(tenant), [from, receipt](auto& later, const Datum& said) {
-    const std::string error = live::error_in(said);
+    const std::string error = engines::error_in(said);
     if (error.empty() || error == "requested lease not found") later.send(from, receipt);
   });
 }
@@ -160,8 +160,8 @@ void RegistrySeat::tell_changes(ServiceContext& context) {
   }
   bool is_compacted = false;
   changes_->take([&](const Datum& said) {
-    is_compacted = is_compacted || live::is_set_in(said, "canceled");
-    for (const Datum& event : live::list_in(said, "events")) tell_change(context, event);
+    is_compacted = is_compacted || engines::is_set_in(said, "canceled");
+    for (const Datum& event : engines::list_in(said, "events")) tell_change(context, event);
   });
   if (is_compacted) tenancy_.told = 0;
   if (is_compacted || changes_->is_over()) changes_.reset();
@@ -169,7 +169,7 @@ void RegistrySeat::tell_changes(ServiceContext& context) {
 
 void RegistrySeat::tell_change(ServiceContext& context, const Datum& event) {
   const Datum key_value = event.member("kv").value_or(event);
-  tenancy_.told = static_cast<Revision>(live::number_in(key_value, "mod_revision"));
+  tenancy_.told = static_cast<Revision>(engines::number_in(key_value, "mod_revision"));
   const std::string key = etcd_.space().key_in(key_value);
   const auto found = tenancy_.tenants.find(id_in_key(key));
   if (found == tenancy_.tenants.end()) return;

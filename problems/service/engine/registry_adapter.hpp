@@ -35,9 +35,9 @@ struct Tenancy {
   Revision told = 0;  // the story has all changes up to it
 };
 
-class RegistrySeat final : public live::LiveNode {
+class RegistrySeat final : public engines::LiveNode {
  public:
-  RegistrySeat(live::Etcd& etcd, Tenancy& tenancy) : etcd_(etcd), tenancy_(tenancy) {}
+  RegistrySeat(engines::Etcd& etcd, Tenancy& tenancy) : etcd_(etcd), tenancy_(tenancy) {}
 
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override;
   void look(AnyContext& context) override;
@@ -51,12 +51,12 @@ class RegistrySeat final : public live::LiveNode {
  private:
   using Hear = std::function<void(ServiceContext& context, const Datum& said)>;
   struct Question {
-    std::unique_ptr<live::EtcdCall> call;
+    std::unique_ptr<engines::EtcdCall> call;
     Hear hear;
     Time asked_at{};  // by the machine's clock
   };
   struct OpenWatch {
-    std::unique_ptr<live::EtcdCall> call;
+    std::unique_ptr<engines::EtcdCall> call;
     Revision asked = 0;
     Watch watch;
   };
@@ -72,11 +72,11 @@ class RegistrySeat final : public live::LiveNode {
   void tell_changes(ServiceContext& context);
   void tell_change(ServiceContext& context, const Datum& event);
 
-  live::Etcd& etcd_;
+  engines::Etcd& etcd_;
   Tenancy& tenancy_;
   std::list<Question> questions_;
   std::map<std::pair<NodeId, std::string>, OpenWatch> watches_;  // by the watcher and the service
-  std::unique_ptr<live::EtcdCall> changes_;  // a watch of all keys, for the story
+  std::unique_ptr<engines::EtcdCall> changes_;  // a watch of all keys, for the story
   Time watch_again_at_{};
 };
 

@@ -81,13 +81,13 @@ Scenario on_call_scenario() {
 
 }  // namespace
 
-std::vector<live::RealScenario> etcd_scenarios() {
+std::vector<engines::RealScenario> etcd_scenarios() {
   return {{like_a_day(still_listed_scenario())},
           {like_a_day(leader_dies_scenario()), 3},
           {like_a_day(on_call_scenario())}};
 }
 
-void fit_to_etcd(sim::Scenario& scenario, const live::Setting& /*setting*/) {
+void fit_to_etcd(simulator::Scenario& scenario, const engines::Setting& /*setting*/) {
   if (scenario.name == "registry-away") {
     scenario.title = "the registry is away for 5 s, which is longer than a lease";
     scenario.length = 12s;

@@ -7,9 +7,9 @@
 
 namespace dsys::service {
 
-std::vector<live::RealScenario> etcd_scenarios();
+std::vector<engines::RealScenario> etcd_scenarios();
 
 // Changes those of the simulator that would miss their point.
-void fit_to_etcd(sim::Scenario& scenario, const live::Setting& setting);
+void fit_to_etcd(simulator::Scenario& scenario, const engines::Setting& setting);
 
 }  // namespace dsys::service

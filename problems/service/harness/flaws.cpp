@@ -63,12 +63,13 @@ constexpr Rules dup_register{.is_same = [](const Instance&, const Instance&) { r
 
 void trust_for_ever(const Input& /*input*/, Effects& effects) {
   for (Effect& effect : effects) {
-    if (check::timer_set<LeaseEnd>(effect) != nullptr) std::get<SetTimer>(effect).after = 1000h;
+    if (properties::timer_set<LeaseEnd>(effect) != nullptr)
+      std::get<SetTimer>(effect).after = 1000h;
   }
 }
 
 void wait_for_ever(const Input& /*input*/, Effects& effects) {
-  check::drop_set<CallTimeout>(effects);
+  properties::drop_set<CallTimeout>(effects);
 }
 
 // `return nil, nil`: nobody is called.
@@ -99,7 +100,7 @@ struct FetchesOnce {
     return !is_open || message.is<Call>() || message.is<CallReply>();
   }
   void leaves(Effects& effects) const {
-    if (is_open) check::drop_sent<Watch>(effects);
+    if (is_open) properties::drop_sent<Watch>(effects);
   }
 };
 
@@ -115,7 +116,7 @@ struct WatchesFromNow {
     return true;
   }
   void leaves(Effects& effects) {
-    check::change_sent<Watch>(
+    properties::change_sent<Watch>(
         effects, [this](Watch& watch) { revision = std::exchange(watch.revision, 0); });
   }
 };
@@ -142,7 +143,7 @@ constexpr Rules retry_nonidempotent{
     .is_repeatable = [](Action, Status, const ServiceConfig&) { return true; }};
 
 void name_each_attempt(const Input& /*input*/, Effects& effects) {
-  check::change_sent<Call>(effects, [](Call& call) {
+  properties::change_sent<Call>(effects, [](Call& call) {
     if (!call.key.empty()) call.key += fmt::format("-{}", call.attempt);
   });
 }
@@ -178,7 +179,7 @@ void go_without_a_word(const Input& input, Effects& effects) {
 void label_each_request(const Input& input, Effects& effects) {
   const auto* const answer = input.message_as<CallReply>();
   for (Effect& effect : effects) {
-    const auto* const attempted = check::emitted<Attempted>(effect);
+    const auto* const attempted = properties::emitted<Attempted>(effect);
     if (attempted == nullptr || answer == nullptr) continue;
     Attempted labelled = *attempted;
     labelled.series += fmt::format("/orders/{}", answer->request);
@@ -188,7 +189,7 @@ void label_each_request(const Input& input, Effects& effects) {
 
 // In the order in which the answer grows: the list, who is in it, whom to call, for how long, what
 // to do again; then what keeps an overload from growing.
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "service.first-instance",
      .story = "\"Any instance will do\": the caller takes `instances[0]`, each time.",
      .exposures = {{"SV-S5", "shares", 1}},
@@ -212,7 +213,7 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
      .story = "\"Instances deregister when they stop\": one that crashes is in the list for ever.",
      .exposures = {{"SV-S13", "silence", 1}, {"SV-S4", "death", 1}},
      .bend = trust_for_ever,
-     .letter = check::any_letter},
+     .letter = properties::any_letter},
     {.id = "service.no-timeout",
      .story = "Calls have no time limit: who calls an instance that hangs, hangs.",
      .exposures = {{"SV-S6", "hung", 1}},
@@ -314,11 +315,11 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(node_of, reference_rules);
+  return properties::implementation_of(node_of, reference_rules);
 }
 
 std::vector<Flaw> flaws() {
-  return check::flaws_of(flaw_rows, node_of, reference_rules);
+  return properties::flaws_of(flaw_rows, node_of, reference_rules);
 }
 
 }  // namespace dsys::service

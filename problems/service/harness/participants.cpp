@@ -3,8 +3,8 @@
 #include "common/core/error.hpp"
 #include "common/problem/casting.hpp"
 #include "problems/service/environment/database.hpp"
-#include "problems/service/environment/scripted_peer.hpp"
 #include "problems/service/environment/reader.hpp"
+#include "problems/service/environment/scripted_peer.hpp"
 
 #include <string>
 #include <utility>
@@ -22,7 +22,7 @@ ServiceConfig config_of(Role role, ServiceConfig config, NodeId registry) {
 // The next one whose name has this letter.
 NodeId next_name(const Cast& cast, char letter) {
   std::uint32_t number = 1;
-  for (const sim::Participant& one : cast) number += node_letter(one.id) == letter ? 1 : 0;
+  for (const simulator::Participant& one : cast) number += node_letter(one.id) == letter ? 1 : 0;
   return node_id(letter, number);
 }
 

@@ -9,11 +9,11 @@ namespace dsys::service {
 namespace {
 
 // A user's request, from its sending to the arrival of the answer.
-check::OperationMark mark_operation(const Event& event) {
-  if (node_letter(event.node) != 'c') return check::OperationMark::none;
-  if (check::sent<Call>(event) != nullptr) return check::OperationMark::begins;
-  if (check::delivered<CallReply>(event) != nullptr) return check::OperationMark::ends;
-  return check::OperationMark::none;
+properties::OperationMark mark_operation(const Event& event) {
+  if (node_letter(event.node) != 'c') return properties::OperationMark::none;
+  if (properties::sent<Call>(event) != nullptr) return properties::OperationMark::begins;
+  if (properties::delivered<CallReply>(event) != nullptr) return properties::OperationMark::ends;
+  return properties::OperationMark::none;
 }
 
 }  // namespace
@@ -34,9 +34,9 @@ const problem::Problem& problem() {
        .engine = "etcd",
        .patience = {.long_time = 1'500ms},
        // What only the given nodes exchange is left out.
-       .protocol = bridge::types_of_protocol<ServiceProtocol, Booking, PhaseEnd, RenewInterval,
-                                             WorkEnd, NextQuestion, Stop, Hang, Slow, Recover,
-                                             Tally, Given, Charged>,
+       .protocol = node_protocol::types_of_protocol<ServiceProtocol, Booking, PhaseEnd,
+                                                    RenewInterval, WorkEnd, NextQuestion, Stop,
+                                                    Hang, Slow, Recover, Tally, Given, Charged>,
        .all_types = &types_of<ServiceProtocol>(),
        .casting = &casting(),
        .properties = properties(),

@@ -11,7 +11,7 @@ namespace dsys::service {
 
 void CallerBook::open(const Event& event) {
   Sight::open(event);
-  if (check::is_boot(event)) {
+  if (properties::is_boot(event)) {
     *this = CallerBook{static_cast<const Sight&>(*this)};
     budget_least = budget_most = std::int64_t{price_of_retry} * config.retry_burst;
   }

@@ -169,16 +169,16 @@ struct NobodyPaysTwice {
 }  // namespace
 
 std::vector<Property> call_properties() {
-  return {check::always<ByThe<CallerBook, deadlines_are_kept>>(
+  return {properties::always<ByThe<CallerBook, deadlines_are_kept>>(
               {"SV-S6", "Deadlines",
                "Every call is answered before it is due, and whoever is called is told how long "
                "its answer is of use.",
                "gRPC, deadlines"}),
-          check::always<NobodyPaysTwice, check::Searched::yes>(
+          properties::always<NobodyPaysTwice, properties::Searched::yes>(
               {"SV-S7", "Safe retries",
                "Nobody pays twice for one request, and whoever hears \"ok\" has paid once.",
                "gRFC A6; Stripe, idempotent requests"}),
-          check::always<ByThe<CallerBook, answers_are_honest>>(
+          properties::always<ByThe<CallerBook, answers_are_honest>>(
               {"SV-S15", "Honest answers",
                "A call is answered once, with what an instance has said; else \"unknown\" if it "
                "may have been done, and \"unavailable\" if not.",

@@ -13,9 +13,9 @@
 
 namespace dsys::service {
 
-using check::delivered;
-using check::Reason;
-using check::sent;
+using properties::delivered;
+using properties::Reason;
+using properties::sent;
 
 std::vector<Property> list_properties();       // what a registry says
 std::vector<Property> discovery_properties();  // what a caller knows
@@ -79,7 +79,7 @@ struct Books {
       if (is_mine) all[given->node].config = given->config;
     }
     const bool matters = is_input(event) || event.kind == EventKind::send ||
-                         event.kind == EventKind::emit || check::is_boot(event);
+                         event.kind == EventKind::emit || properties::is_boot(event);
     const auto found = matters && is_under_test(event.node) ? all.find(event.node) : all.end();
     if (found == all.end()) return nullptr;
     found->second.open(event);

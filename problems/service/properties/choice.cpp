@@ -150,22 +150,22 @@ Reason a_sudden_loss_is_doubted(const CallerBook& book, const Event& event) {
 }  // namespace
 
 std::vector<Property> choice_properties() {
-  return {check::always<ByThe<CallerBook, shares_are_equal>>(
+  return {properties::always<ByThe<CallerBook, shares_are_equal>>(
               {"SV-S5", "Fair shares",
                "While nothing fails, each instance in the list gets about as many calls as the "
                "others.",
                "the exercise"}),
-          check::always<ByThe<CallerBook, the_broken_are_left_alone>>(
+          properties::always<ByThe<CallerBook, the_broken_are_left_alone>>(
               {"SV-S10", "Circuit breakers",
                "An instance that has failed so many calls in a row gets none for a while, then one "
                "at a time until it works.",
                "Nygard, Release It!"}),
-          check::always<ByThe<CallerBook, a_sudden_loss_is_doubted>>(
+          properties::always<ByThe<CallerBook, a_sudden_loss_is_doubted>>(
               {"SV-S11", "An ill registry does no harm",
                "When most instances leave the list at once, they are called for a while all the "
                "same.",
                "Netflix, Eureka: self-preservation"}),
-          check::always<ByThe<CallerBook, another_one_is_asked>>(
+          properties::always<ByThe<CallerBook, another_one_is_asked>>(
               {"SV-L1", "Failover",
                "A call is passed on, and what one instance has failed to do is given to another, "
                "if that is safe and there is time and budget for it.",

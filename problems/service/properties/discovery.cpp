@@ -117,7 +117,7 @@ Reason judge_hanging(const CallerBook& book, const Event& event) {
 }
 
 struct TheDeadAreNotCalled {
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Books<CallerBook>& callers;
   Map<NodeId, Time> renewed_at;  // by address
   Time news_lost_at{};
@@ -145,12 +145,12 @@ struct TheDeadAreNotCalled {
 }  // namespace
 
 std::vector<Property> discovery_properties() {
-  return {check::always<TheDeadAreNotCalled>(
+  return {properties::always<TheDeadAreNotCalled>(
               {"SV-S4", "The dead are left alone",
                "An instance that has died gets no calls once its lease and the grace time are "
                "over; one that hangs and stays registered gets only probes.",
                "etcd, lease API; Envoy, outlier detection"}),
-          check::always<NoChangeIsMissed, check::Searched::yes>(
+          properties::always<NoChangeIsMissed, properties::Searched::yes>(
               {"SV-S12", "The list is followed",
                "A caller watches from the revision of its list, lists anew when that is not kept, "
                "and calls nobody who has left the list unless most have.",

@@ -66,7 +66,7 @@ struct RetriesAreSpread {
     }
   }
   Reason observe_before(const Event& event) {
-    if (check::is_crash(event)) stop_seeing(event.node, event.time);
+    if (properties::is_crash(event)) stop_seeing(event.node, event.time);
     if (event.kind == EventKind::fault) {
       for (const auto& [node, one] : books.all) {
         const bool is_paused = event.text.starts_with(to_string(node) + " pauses");
@@ -90,7 +90,7 @@ struct RetriesAreSpread {
                        event.node, rounded(pause.length), last.number, last.request,
                        to_string(pause.limit));
   }
-  Reason finish(const check::Ending& ending) const {
+  Reason finish(const properties::Ending& ending) const {
     Duration limit{};
     for (const Pause& one : pauses) {
       if (one.limit <= limit) continue;
@@ -198,17 +198,17 @@ struct EveryAttemptIsCounted {
 }  // namespace
 
 std::vector<Property> limit_properties() {
-  return {check::always<ByThe<CallerBook, retries_are_few>>(
+  return {properties::always<ByThe<CallerBook, retries_are_few>>(
               {"SV-S8", "Few retries",
                "Only what was refused or had no answer is tried again: so many times for a "
                "request, within a budget for all, and not what a lower layer has given up.",
                "Google SRE book, chapter 21"}),
-          check::eventually<RetriesAreSpread>(
+          properties::eventually<RetriesAreSpread>(
               {"SV-S9", "Jitter",
                "Those who have failed together do not come back together: their pauses are spread "
                "evenly up to a limit that doubles.",
                "AWS Architecture Blog, exponential backoff and jitter"}),
-          check::always<EveryAttemptIsCounted>(
+          properties::always<EveryAttemptIsCounted>(
               {"SV-Q1", "Every attempt is counted",
                "Each attempt is counted once, with its end and its duration, in one of a few time "
                "series.",

@@ -265,36 +265,36 @@ struct ChangesAreTold {
 }  // namespace
 
 std::vector<Property> list_properties() {
-  using check::Searched;
+  using properties::Searched;
   return {
-      check::always<ByThe<RegistryBook, everybody_is_told_who_is_there>>(
+      properties::always<ByThe<RegistryBook, everybody_is_told_who_is_there>>(
           {"SV-S1", "Discovery",
            "A registry answers at once, and its list of a service has only those who have "
            "registered for it: nobody, if there are none.",
            "the exercise"}),
-      check::always<ByThe<RegistryBook, a_list_stays_what_it_was>, Searched::yes>(
+      properties::always<ByThe<RegistryBook, a_list_stays_what_it_was>, Searched::yes>(
           {"SV-S2", "A list is a snapshot",
            "A revision names one list for ever: whoever reads it in parts finds each of its "
            "instances once, whatever changes meanwhile.",
            "Kubernetes, API concepts: retrieving large result sets in chunks"}),
-      check::always<ByThe<RegistryBook, everybody_is_there_once>, Searched::yes>(
+      properties::always<ByThe<RegistryBook, everybody_is_there_once>, Searched::yes>(
           {"SV-S3", "Registered once, removed once",
            "An instance that registers again is in the list once; one that deregisters is gone for "
            "good, and takes nobody else with it.",
            "the exercise"}),
-      check::always<ByThe<RegistryBook, leases_end_in_time>>(
+      properties::always<ByThe<RegistryBook, leases_end_in_time>>(
           {"SV-S13", "Leases",
            "An instance is in the list for a lease after it has registered last, and no longer.",
            "etcd, lease API"}),
-      check::always<ByThe<RegistryBook, watchers_hear_everything>, Searched::yes>(
+      properties::always<ByThe<RegistryBook, watchers_hear_everything>, Searched::yes>(
           {"SV-S14", "Watches without a gap",
            "Whoever watches from a revision hears of all that has changed since, as soon as "
            "something has; or that this revision is not kept.",
            "etcd, API guarantees: watch"}),
-      check::sometimes<SomebodyIsFound>("SV-W1", "somebody is found",
-                                        "A list with an instance in it."),
-      check::sometimes<ChangesAreTold>("SV-W2", "changes are told",
-                                       "A watcher hears that something has changed.")};
+      properties::sometimes<SomebodyIsFound>("SV-W1", "somebody is found",
+                                             "A list with an instance in it."),
+      properties::sometimes<ChangesAreTold>("SV-W2", "changes are told",
+                                            "A watcher hears that something has changed.")};
 }
 
 }  // namespace dsys::service

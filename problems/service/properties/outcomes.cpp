@@ -19,7 +19,7 @@ const CallReply* heard_by_user(const Event& event) {
 
 // Judges the requests that come from two seconds after the last trouble on.
 struct ItRecovers {
-  const check::Calm& calm;
+  const properties::Calm& calm;
   Set<NodeId> ill;
   Time well_since{};
   RequestNumber first = 0;  // of those that count
@@ -62,7 +62,7 @@ struct ItRecovers {
   Duration waits_for() const {
     return is_whole() && due != Time{} ? std::max(due, judged_from()) - struck_at : 0ns;
   }
-  Reason finish(const check::Ending& ending) const {
+  Reason finish(const properties::Ending& ending) const {
     if (!is_whole() || ending.time < due || asked < 50 || 10 * served >= 9 * asked)
       return std::nullopt;
     return fmt::format(
@@ -108,22 +108,22 @@ struct SomethingIsTriedAgain {
 
 std::vector<Property> outcome_properties() {
   return {
-      check::eventually<ItRecovers>(
+      properties::eventually<ItRecovers>(
           {"SV-L2", "Recovery",
            "Two seconds after an overload is over, users are served again without anybody's help.",
            "Bronson et al., Metastable Failures in Distributed Systems (2021)"}),
-      check::eventually<ARestartCostsNobody>(
+      properties::eventually<ARestartCostsNobody>(
           {"SV-L3", "Restarts cost nothing",
            "While instances stop in order and start again, no request fails.",
            "Kubernetes, termination of pods"}),
-      check::sometimes<UsersAreServed>("SV-W3", "users are served", "A user hears \"ok\"."),
-      check::sometimes<SomethingIsTriedAgain>("SV-W4", "something is tried again",
-                                              "A caller makes a second attempt.")};
+      properties::sometimes<UsersAreServed>("SV-W3", "users are served", "A user hears \"ok\"."),
+      properties::sometimes<SomethingIsTriedAgain>("SV-W4", "something is tried again",
+                                                   "A caller makes a second attempt.")};
 }
 
 std::vector<Property> properties() {
-  return check::in_order({list_properties(), discovery_properties(), choice_properties(),
-                          call_properties(), limit_properties(), outcome_properties()});
+  return properties::in_order({list_properties(), discovery_properties(), choice_properties(),
+                               call_properties(), limit_properties(), outcome_properties()});
 }
 
 }  // namespace dsys::service

@@ -42,7 +42,7 @@ void RegistryBook::open(const Event& event) {
     changing.clear();
     std::erase_if(watches, [](const Watching& one) { return !one.is_latest; });
   }
-  if (!check::is_boot(event)) return;
+  if (!properties::is_boot(event)) return;
   entries.clear();
   question.reset();
   watches.clear();

@@ -7,7 +7,7 @@
 namespace dsys::service {
 
 void Sight::open(const Event& event) {
-  if (!check::is_boot(event)) return;
+  if (!properties::is_boot(event)) return;
   *this = {.config = config, .pace = {pace.clock_is_true}, .owed = Question::lookup};
 }
 

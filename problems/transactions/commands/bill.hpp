@@ -42,7 +42,7 @@ class Bill final : public Observer {
 };
 
 // What became of a transfer, and for how long accounts were kept for it.
-class TransferFate final : public check::Summary {
+class TransferFate final : public properties::Summary {
  public:
   void observe(const Event& event) override { bill_.observe(event); }
   std::string text() const override;

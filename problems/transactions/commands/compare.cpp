@@ -24,7 +24,7 @@ namespace {
 
 using problem::last_value;
 using problem::OwnValues;
-using screen::Terminal;
+using terminal::Terminal;
 
 constexpr Duration message_delay = 1ms;
 constexpr Duration sync_delay = 2ms;
@@ -63,7 +63,7 @@ std::vector<Situation> situations(const Question& question) {
        .script = {asked, "after 4.5ms pause n1", "after 3s resume n1"}}};
 }
 
-sim::MakeCast cast_for(const Situation& situation, const Question& question) {
+simulator::MakeCast cast_for(const Situation& situation, const Question& question) {
   Client client{.random_transfers = 25, .accounts = 1, .pause_between = 30ms};
   if (!situation.is_crowd) client.transfers = {question.transfer};
   const Play play{.clients = std::vector<Client>(situation.is_crowd ? 3 : 1, client)};
@@ -96,15 +96,15 @@ struct Column {
 
 std::vector<Column> played(const Situation& situation, const Question& question) {
   const unsigned servers = question.participants + 1;
-  const sim::Scenario scenario{.id = "",
-                               .name = "compare",
-                               .title = situation.title,
-                               .look_for = "",
-                               .nodes = servers,
-                               .length = 9s,
-                               .link = {.delay = sim::Delay::fixed(message_delay)},
-                               .sync_delay = situation.disk,
-                               .cast = cast_for(situation, question)};
+  const simulator::Scenario scenario{.id = "",
+                                     .name = "compare",
+                                     .title = situation.title,
+                                     .look_for = "",
+                                     .nodes = servers,
+                                     .length = 9s,
+                                     .link = {.delay = simulator::Delay::fixed(message_delay)},
+                                     .sync_delay = situation.disk,
+                                     .cast = cast_for(situation, question)};
   const auto judged = problem::properties_named(
       problem().properties,
       {harms[0].property, harms[1].property, harms[2].property, harms[3].property});
@@ -113,10 +113,10 @@ std::vector<Column> played(const Situation& situation, const Question& question)
     const problem::Alternative& one = problem().alternatives[i];
     columns[i].protocol = one.name;
     columns[i].title = one.title;
-    const check::RunResult result =
+    const properties::RunResult result =
         problem().run(scenario, one.nodes, judged,
                       {.seed = question.seed, .script = situation.script}, {&columns[i].bill});
-    for (const check::Verdict& verdict : result.verdicts) {
+    for (const properties::Verdict& verdict : result.verdicts) {
       if (!verdict.is_broken()) continue;
       columns[i].violated.push_back(*std::ranges::find(harms, verdict.text.id, &Harm::property));
     }
@@ -148,7 +148,7 @@ void print_harms(const std::vector<Column>& columns, Terminal& terminal) {
   print_row("what goes wrong", columns, harm_text, terminal);
   for (const Column& one : columns) {
     for (const Harm& harm : one.violated) {
-      terminal.labelled(fmt::format("  {}: ", terminal.styled(screen::Style::bad, harm.cell)),
+      terminal.labelled(fmt::format("  {}: ", terminal.styled(terminal::Style::bad, harm.cell)),
                         fmt::format("{} {}.", one.title, harm.sentence));
     }
   }
@@ -174,7 +174,7 @@ void print_situation(const Situation& situation, const Question& question, Termi
   const auto row = [&](std::string_view name, auto text) {
     print_row(name, columns, text, terminal);
   };
-  terminal.line(terminal.styled(screen::Style::strong, situation.title));
+  terminal.line(terminal.styled(terminal::Style::strong, situation.title));
   row("", [](const Column& one) { return one.protocol; });
   if (situation.is_crowd) {
     row("transfers and reads made", [](const Column& one) { return one.bill.committed; });

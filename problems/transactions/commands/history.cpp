@@ -95,7 +95,7 @@ class Recorder final : public Observer {
   }
 
   // Throws UsageError if a client has no answer: nobody can tell then what it has written.
-  void print(screen::Terminal& terminal) const {
+  void print(terminal::Terminal& terminal) const {
     if (!begun_.empty()) {
       throw UsageError(fmt::format(
           "--fault: c{} has no answer when the run ends, after {}; bring the servers back earlier",
@@ -138,16 +138,16 @@ class Recorder final : public Observer {
   std::map<std::uint32_t, std::vector<Change>> changes_;
 };
 
-void write_history(const problem::OwnValues& values, bool /*json*/, screen::Terminal& terminal) {
+void write_history(const problem::OwnValues& values, bool /*json*/, terminal::Terminal& terminal) {
   const std::string protocol = problem::last_value(values, "protocol", "2pc");
   (void)problem::alternative_named(problem(), protocol);
-  const sim::Scenario scenario{.id = "",
-                               .name = "history",
-                               .title = "",
-                               .look_for = "",
-                               .nodes = servers_asked,
-                               .length = run_length,
-                               .cast = rich_bank};
+  const simulator::Scenario scenario{.id = "",
+                                     .name = "history",
+                                     .title = "",
+                                     .look_for = "",
+                                     .nodes = servers_asked,
+                                     .length = run_length,
+                                     .cast = rich_bank};
   Recorder recorder;
   problem().run(
       scenario, problem::implementation_of(problem(), protocol), {},

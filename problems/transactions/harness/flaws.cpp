@@ -126,24 +126,24 @@ void promise_in_memory(const Input& input, Effects& effects) {
 template <typename Message>
 void sync_after(const Input& input, Effects& effects) {
   const bool tells = std::any_of(effects.begin(), effects.end(), [](const Effect& effect) {
-    return check::sent_message<Message>(effect) != nullptr;
+    return properties::sent_message<Message>(effect) != nullptr;
   });
   if (!tells) return;
-  check::sync_last(input, effects);
+  properties::sync_last(input, effects);
   reword(effects, ": it is on its disk", "");
   reword(effects, " and on its disk", "");
 }
 
 void wait_for_ever(const Input& /*input*/, Effects& effects) {
-  check::drop_set<VoteTimeout>(effects);
+  properties::drop_set<VoteTimeout>(effects);
 }
 
 // Knows after a restart where it was, and waits for the answer to what it has never asked.
 void wait_after_restart(const Input& input, Effects& effects) {
   if (input.message != nullptr || input.timer != nullptr) return;
-  check::drop_sent<StepRequest>(effects);
-  check::drop_set<StepInterval>(effects);
-  check::drop_set<StepTimeout>(effects);
+  properties::drop_sent<StepRequest>(effects);
+  properties::drop_set<StepInterval>(effects);
+  properties::drop_set<StepTimeout>(effects);
   reword(effects, ", and goes on with it", "");
 }
 
@@ -152,7 +152,7 @@ void commit_each_at_once(const Input& /*input*/, Effects& effects) {
   Effects told;
   for (const Effect& effect : effects) {
     told.push_back(effect);
-    const auto* const prepare = check::sent_message<Prepare>(effect);
+    const auto* const prepare = properties::sent_message<Prepare>(effect);
     if (prepare == nullptr) continue;
     const Decision decision{prepare->transaction, Verdict::commit};
     told.push_back(Send{std::get<Send>(effect).to, BankProtocol::Message(decision).shared()});
@@ -164,7 +164,7 @@ void commit_each_at_once(const Input& /*input*/, Effects& effects) {
 
 // What the reference takes for its vote is the late execution of the transaction.
 void execute_without_vote(Effects& effects) {
-  check::drop_sent<VoteReply>(effects);
+  properties::drop_sent<VoteReply>(effects);
   reword(effects, "votes yes on", "executes");
   reword(effects, "votes no on", "fails to execute");
 }
@@ -245,7 +245,7 @@ struct GivesUp {
   void leaves(Effects& effects) {
     constexpr int most = 3;
     const bool is_enough = std::any_of(effects.begin(), effects.end(), [&](const Effect& effect) {
-      const auto* const request = check::sent_message<StepRequest>(effect);
+      const auto* const request = properties::sent_message<StepRequest>(effect);
       return request != nullptr && request->action == Action::compensate &&
              ++tries[request->transaction] > most;
     });
@@ -254,7 +254,7 @@ struct GivesUp {
 };
 
 // In the order in which an answer grows: votes, decisions, doubt, the disk, locks.
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "tx.lock-only",
      .story =
          "\"One lock around all updates is enough\": it keeps others out, but each participant is "
@@ -385,14 +385,14 @@ std::vector<Flaw> three_phase_flaws() {
            .exposures = {{"TX-S1", "one-no", 1}},
            .exploration = {},
            .replaced = 1,
-           .implementation = check::crooked(three_phase, 'n', nullptr,
-                                            behind<BankProtocol, LooksAfterPreCommit>)}};
+           .implementation = properties::crooked(three_phase, 'n', nullptr,
+                                                 behind<BankProtocol, LooksAfterPreCommit>)}};
 }
 
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(server_of, reference_rules);
+  return properties::implementation_of(server_of, reference_rules);
 }
 
 std::vector<problem::Alternative> alternatives() {
@@ -423,7 +423,7 @@ std::vector<problem::Alternative> alternatives() {
 }
 
 std::vector<Flaw> flaws() {
-  std::vector<Flaw> all = check::flaws_of(flaw_rows, server_of, reference_rules);
+  std::vector<Flaw> all = properties::flaws_of(flaw_rows, server_of, reference_rules);
   for (Flaw& one : three_phase_flaws()) all.push_back(std::move(one));
   return all;
 }

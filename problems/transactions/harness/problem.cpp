@@ -23,17 +23,17 @@ const problem::Problem& problem() {
        .patience = {.long_time = 600ms},
        .alternatives_flag = "--protocol",
        // A server's in two-phase commit, or the orchestrator's of a saga: the rest is left out.
-       .protocol = bridge::types_of_protocol<BankProtocol, NextTransfer, RequestTimeout, Requested,
-                                             Answered, PreCommit, PreCommitReply, StateRequest,
-                                             StateReply, Served, Changed>,
+       .protocol = node_protocol::types_of_protocol<BankProtocol, NextTransfer, RequestTimeout,
+                                                    Requested, Answered, PreCommit, PreCommitReply,
+                                                    StateRequest, StateReply, Served, Changed>,
        .all_types = &types_of<BankProtocol>(),
        .casting = &casting(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),
        .alternatives = alternatives(),
-       .mark_operation = check::between<Requested, Answered>,
-       .make_fate = []() -> std::unique_ptr<check::Summary> {
+       .mark_operation = properties::between<Requested, Answered>,
+       .make_fate = []() -> std::unique_ptr<properties::Summary> {
          return std::make_unique<TransferFate>();
        },
        .own_verbs = {compare_verb(), history_verb()}});

@@ -17,7 +17,7 @@ namespace dsys::transactions {
 namespace {
 
 const VoteReply* yes_sent(const Event& event) {
-  const auto* const vote = check::sent<VoteReply>(event);
+  const auto* const vote = properties::sent<VoteReply>(event);
   return vote != nullptr && vote->vote == Vote::yes ? vote : nullptr;
 }
 
@@ -83,7 +83,7 @@ struct PreparesAreWhatWasAsked {
     if (request != nullptr && event.kind == EventKind::deliver) {
       asked.try_emplace(request->transaction, request->changes);
     }
-    const auto* const prepare = check::sent<Prepare>(event);
+    const auto* const prepare = properties::sent<Prepare>(event);
     if (prepare == nullptr) return std::nullopt;
     std::vector<Change> own;
     Set<NodeId> participants;
@@ -243,7 +243,7 @@ struct NumbersAreNew {
 
   Reason observe(const Event& event) {
     if (is_crash(event)) of_life.erase(event.node);
-    const auto* const begun = check::sent<BeginReply>(event);
+    const auto* const begun = properties::sent<BeginReply>(event);
     if (begun == nullptr) return std::nullopt;
     if (begun->transaction == 0) {
       return fmt::format("{} gives {} the number 0, which is none", event.node, event.peer);
@@ -304,33 +304,33 @@ struct ReadsAddUp {
 }  // namespace
 
 std::vector<Property> account_properties() {
-  using check::Searched;
-  return {check::always<PromisesKeepTheirLocks, Searched::yes>(
+  using properties::Searched;
+  return {properties::always<PromisesKeepTheirLocks, Searched::yes>(
               {"TX-S8", "Isolation",
                "What a participant has promised to one transaction it promises to no other before "
                "it has heard the verdict, crashes or not.",
                "Bernstein, Hadzilacos and Goodman 1987, 3.2"}),
-          check::always<BalancesAddUp>(
+          properties::always<BalancesAddUp>(
               {"TX-S9", "Conservation",
                "An account has what it began with and all that was committed, and never less than "
                "0.",
                "the exercise"}),
-          check::always<PreparesAreWhatWasAsked>(
+          properties::always<PreparesAreWhatWasAsked>(
               {"TX-S11", "The whole transfer",
                "Each participant is asked for the changes that the client named for it, and told "
                "who else takes part.",
                "the exercise"}),
-          check::always<ClientsAreToldTheVerdict>(
+          properties::always<ClientsAreToldTheVerdict>(
               {"TX-S12", "Honest answers",
                "A client is told the verdict that the coordinator has decided and the participants "
                "carry out, with the balances that they voted.",
                "the exercise"}),
-          check::always<NumbersAreNew>(
+          properties::always<NumbersAreNew>(
               {"TX-S13", "New numbers",
                "No number is given to two transactions, not even by a coordinator that has "
                "forgotten the first; and between two crashes one call has one number.",
                "the exercise"}),
-          check::always<ReadsAddUp>(
+          properties::always<ReadsAddUp>(
               {"TX-S14", "Whole reads",
                "Who reads all accounts in one transaction finds as much money as there was at the "
                "beginning.",

@@ -16,9 +16,9 @@
 
 namespace dsys::transactions {
 
-using check::is_crash;
-using check::Reason;
-using check::value_at;
+using properties::is_crash;
+using properties::Reason;
+using properties::value_at;
 
 std::vector<Property> decision_properties();
 std::vector<Property> reason_properties();
@@ -91,7 +91,7 @@ struct Decisions {
 
   void observe(const Event& event) {
     if (const auto* const begun = record_of<SagaBegun>(event)) stepwise.insert(begun->transaction);
-    if (const auto* const step = check::sent<StepRequest>(event))
+    if (const auto* const step = properties::sent<StepRequest>(event))
       stepwise.insert(step->transaction);
     if (const auto* const one = output_of<Decided>(event)) {
       const bool is_new = verdicts.insert_or_assign(one->transaction, one->verdict).second;
@@ -117,9 +117,9 @@ struct Promises {
   Set<Piece> synced;            // ... and which of these a power loss leaves
 
   void observe(const Event& event) {
-    if (const auto* const prepare = check::delivered<Prepare>(event)) {
+    if (const auto* const prepare = properties::delivered<Prepare>(event)) {
       asked.try_emplace({prepare->transaction, event.node}, prepare->changes);
-    } else if (const auto* const vote = check::sent<VoteReply>(event)) {
+    } else if (const auto* const vote = properties::sent<VoteReply>(event)) {
       const Piece piece{vote->transaction, event.node};
       if (vote->vote == Vote::yes && !committed.contains(piece)) open.insert(piece);
     } else if (const auto* const finished = output_of<Finished>(event)) {
@@ -212,7 +212,7 @@ struct Uptime {
   bool are_clocks_right = true;
 
   void observe(const Event& event) {
-    if (check::is_boot(event)) {
+    if (properties::is_boot(event)) {
       nodes.insert(event.node);
       since[event.node] = event.time;
     }

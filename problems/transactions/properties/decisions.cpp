@@ -108,7 +108,7 @@ struct EverybodyHasAVeto {
   Reason observe(const Event& event) {
     if (event.kind == EventKind::deliver) hear(event);
     const auto* const decided = output_of<Decided>(event);
-    const auto* const told = check::sent<Decision>(event);
+    const auto* const told = properties::sent<Decision>(event);
     if (decided != nullptr && decided->verdict == Verdict::commit) {
       return judge(event.node, decided->transaction);
     }
@@ -166,20 +166,20 @@ struct NobodyDecidesAlone {
 }  // namespace
 
 std::vector<Property> decision_properties() {
-  using check::Searched;
+  using properties::Searched;
   return {
-      check::always<AllEndAlike, Searched::yes>(
+      properties::always<AllEndAlike, Searched::yes>(
           {"TX-S1", "Agreement", "No two participants end one transaction differently.",
            "Bernstein, Hadzilacos and Goodman 1987, 7.3 (AC1)"}),
-      check::always<NothingIsReversed, Searched::yes>(
+      properties::always<NothingIsReversed, Searched::yes>(
           {"TX-S2", "Stability",
            "A decision is never reversed: who has aborted a transaction does not vote yes on it, "
            "and until all have acknowledged a commit nobody is told to abort.",
            "Bernstein, Hadzilacos and Goodman 1987, 7.3 (AC2)"}),
-      check::always<EverybodyHasAVeto, Searched::yes>(
+      properties::always<EverybodyHasAVeto, Searched::yes>(
           {"TX-S3", "Validity", "A transaction is committed only if all have voted yes.",
            "Bernstein, Hadzilacos and Goodman 1987, 7.3 (AC3)"}),
-      check::always<NobodyDecidesAlone, Searched::yes>(
+      properties::always<NobodyDecidesAlone, Searched::yes>(
           {"TX-S6", "In doubt",
            "Who has voted yes ends the transaction only as another tells it: the coordinator, or a "
            "participant that knows.",

@@ -20,7 +20,7 @@ struct PromisesAreOnTheDisk {
 
   Reason observe(const Event& event) {
     const Disks::Disk& disk = disks.all.at(event.node);
-    const auto* const vote = check::sent<VoteReply>(event);
+    const auto* const vote = properties::sent<VoteReply>(event);
     if (vote == nullptr || vote->vote == Vote::no) return std::nullopt;
     const auto found = disk.prepared.find(vote->transaction);
     if (found == disk.prepared.end()) {
@@ -108,22 +108,22 @@ struct NothingBeginsTwice {
 
 std::vector<Property> disk_properties() {
   return {
-      check::always<PromisesAreOnTheDisk>(
+      properties::always<PromisesAreOnTheDisk>(
           {"TX-S5", "Durable promise",
            "A yes leaves only when the disk has what it promises: the transaction and its "
            "changes.",
            "Mohan, Lindsay and Obermarck 1986"}),
-      check::always<CommitsAreOnTheDisk>(
+      properties::always<CommitsAreOnTheDisk>(
           {"TX-S7", "Commit point",
            "Nobody is told of a commit before the coordinator's disk has it, and who must hear "
            "of it.",
            "Mohan, Lindsay and Obermarck 1986"}),
-      check::always<EndsAreOnTheDisk>(
+      properties::always<EndsAreOnTheDisk>(
           {"TX-S10", "Durable end",
            "A participant acknowledges a commit, and tells another that it has aborted by itself, "
            "only when its disk has it: both rely on it.",
            "Mohan, Lindsay and Obermarck 1986"}),
-      check::always<NothingBeginsTwice>(
+      properties::always<NothingBeginsTwice>(
           {"TX-S15", "No second beginning",
            "A Prepare begins nothing when the disk has the end of its transaction, also after a "
            "restart.",

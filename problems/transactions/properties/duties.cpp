@@ -23,7 +23,7 @@ struct TheCoordinatorDecides {
   const Rounds& rounds;
 
   Reason observe_before(const Event& event) const { return judge(event.time); }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const {
     const bool is_owed = std::any_of(rounds.rows.begin(), rounds.rows.end(),
                                      [](const auto& one) { return !one.second.verdict; });
@@ -55,7 +55,7 @@ struct AllAreTold {
   const Rounds& rounds;
 
   Reason observe_before(const Event& event) const { return judge(event.time); }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const {
     const bool is_owed = std::any_of(rounds.rows.begin(), rounds.rows.end(),
                                      [](const auto& one) { return !owed_in(one.second).empty(); });
@@ -102,10 +102,10 @@ struct CommitsAreToldAgain {
 
   Reason observe_before(const Event& event) const { return judge(event.time); }
   void observe(const Event& event) {
-    if (const auto* const one = check::delivered<Acknowledgement>(event)) {
+    if (const auto* const one = properties::delivered<Acknowledgement>(event)) {
       known.insert({one->transaction, event.peer});
       owed.erase({one->transaction, event.peer});
-    } else if (const auto* const decision = check::sent<Decision>(event)) {
+    } else if (const auto* const decision = properties::sent<Decision>(event)) {
       const auto found = owed.find({decision->transaction, event.peer});
       if (found != owed.end()) found->second = event.time;
     } else if (event.kind == EventKind::sync) {
@@ -118,7 +118,7 @@ struct CommitsAreToldAgain {
       }
     }
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const { return owed.empty() ? Duration{} : sent_within; }
 
   Reason judge(Time now) const {
@@ -136,16 +136,16 @@ struct CommitsAreToldAgain {
 }  // namespace
 
 std::vector<Property> duty_properties() {
-  return {check::eventually<TheCoordinatorDecides>(
+  return {properties::eventually<TheCoordinatorDecides>(
               {"TX-L5", "A decision",
                "The coordinator decides at the first no, and at the latest when the time for votes "
                "is over.",
                "Bernstein, Hadzilacos and Goodman 1987, 7.4"}),
-          check::eventually<AllAreTold>(
+          properties::eventually<AllAreTold>(
               {"TX-L6", "The word",
                "The client, and who has voted yes, are told the verdict without having to ask.",
                "Bernstein, Hadzilacos and Goodman 1987, 7.4"}),
-          check::eventually<CommitsAreToldAgain>(
+          properties::eventually<CommitsAreToldAgain>(
               {"TX-L7", "Persistence",
                "A commit is told again and again until it is acknowledged, also after a restart.",
                "Mohan, Lindsay and Obermarck 1986"})};

@@ -31,7 +31,7 @@ struct Doubts {
 // --- TX-L1 ---
 
 struct EveryTransactionEnds {
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Doubts& doubts;
   Map<NodeId, std::pair<Call, Time>> requests;  // of clients
 
@@ -43,7 +43,7 @@ struct EveryTransactionEnds {
     if (output_of<Answered>(event) != nullptr) requests.erase(event.node);
     return reason;
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const {
     return requests.empty() && doubts.since.empty() ? Duration{} : answered_within;
   }
@@ -81,7 +81,7 @@ struct WhatIsOverIsForgotten {
     }
     if (event.kind == EventKind::deliver) hear(event);
     if (auto reason = judge_answers(event)) return reason;
-    const auto* const decision = check::sent<Decision>(event);
+    const auto* const decision = properties::sent<Decision>(event);
     if (decision == nullptr) return std::nullopt;
     const bool is_needless = acknowledged.contains({decision->transaction, event.peer});
     if (!is_needless) return std::nullopt;
@@ -94,7 +94,7 @@ struct WhatIsOverIsForgotten {
       const auto* const answer = message_of<Acknowledgement>(event);
       if (answer != nullptr) unanswered.erase({answer->transaction, event.node});
     }
-    const auto* const told = check::delivered<Decision>(event);
+    const auto* const told = properties::delivered<Decision>(event);
     if (told == nullptr || told->verdict == Verdict::abort) return std::nullopt;
     if (++unanswered[{told->transaction, event.node}] <= patience) return std::nullopt;
     return fmt::format("{} was told {} times to commit transaction {}, and has not acknowledged it",
@@ -114,7 +114,7 @@ struct WhatIsOverIsForgotten {
 // --- TX-L3 ---
 
 struct WhoKnowsHelps {
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Doubts& doubts;
   const Disks& disks;
   Map<Piece, Time> known;
@@ -130,7 +130,7 @@ struct WhoKnowsHelps {
       known.try_emplace({finished->transaction, event.node}, event.time);
     }
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const {
     for (const auto& [piece, since] : doubts.since) {
       const auto other = known.lower_bound({piece.first, NodeId{}});
@@ -175,7 +175,7 @@ struct DoubtIsEndedByAPeer {
 
 struct SomebodyIsInDoubt {
   static Reason observe(const Event& event) {
-    const auto* const inquiry = check::sent<Inquiry>(event);
+    const auto* const inquiry = properties::sent<Inquiry>(event);
     if (inquiry == nullptr) return std::nullopt;
     return fmt::format("{} asks about transaction {}", event.node, inquiry->transaction);
   }
@@ -190,39 +190,39 @@ Reason answer_text(NodeId client, const Answered& one, Verdict verdict) {
 
 std::vector<Property> liveness_properties() {
   return {
-      check::eventually<EveryTransactionEnds>(
+      properties::eventually<EveryTransactionEnds>(
           {"TX-L1", "Termination",
            "While all servers work and are connected, each request is answered and each doubt "
            "ends.",
            "Bernstein, Hadzilacos and Goodman 1987, 7.3 (AC5)"}),
-      check::eventually<WhatIsOverIsForgotten>(
+      properties::eventually<WhatIsOverIsForgotten>(
           {"TX-L2", "An end",
            "Who is told to commit acknowledges it, and then is not told it again, unless it asks.",
            "Mohan, Lindsay and Obermarck 1986"}),
-      check::eventually<WhoKnowsHelps>(
+      properties::eventually<WhoKnowsHelps>(
           {"TX-L3", "Cooperative termination",
            "A participant in doubt that reaches another which knows the verdict hears of it, also "
            "while the coordinator is down.",
            "Bernstein, Hadzilacos and Goodman 1987, 7.4"}),
-      check::seen<Answered>("TX-W1", "transfers are made", "A client is told: committed.",
-                            [](NodeId client, const Answered& one) {
-                              return answer_text(client, one, Verdict::commit);
-                            }),
-      check::seen<Answered>("TX-W2", "transfers are aborted", "A client is told: aborted.",
-                            [](NodeId client, const Answered& one) {
-                              return answer_text(client, one, Verdict::abort);
-                            }),
-      check::sometimes<SomebodyIsInDoubt>("TX-W3", "somebody is in doubt",
-                                          "A participant asks for a verdict."),
-      check::sometimes<DoubtIsEndedByAPeer>("TX-W4", "participants help each other",
-                                            "One in doubt hears the verdict from another.")};
+      properties::seen<Answered>("TX-W1", "transfers are made", "A client is told: committed.",
+                                 [](NodeId client, const Answered& one) {
+                                   return answer_text(client, one, Verdict::commit);
+                                 }),
+      properties::seen<Answered>("TX-W2", "transfers are aborted", "A client is told: aborted.",
+                                 [](NodeId client, const Answered& one) {
+                                   return answer_text(client, one, Verdict::abort);
+                                 }),
+      properties::sometimes<SomebodyIsInDoubt>("TX-W3", "somebody is in doubt",
+                                               "A participant asks for a verdict."),
+      properties::sometimes<DoubtIsEndedByAPeer>("TX-W4", "participants help each other",
+                                                 "One in doubt hears the verdict from another.")};
 }
 
 std::vector<Property> properties() {
   std::vector<Property> all =
-      check::in_order({decision_properties(), reason_properties(), disk_properties(),
-                       account_properties(), liveness_properties(), duty_properties()});
-  for (const Property& one : check::in_order({saga_properties()})) all.push_back(one);
+      properties::in_order({decision_properties(), reason_properties(), disk_properties(),
+                            account_properties(), liveness_properties(), duty_properties()});
+  for (const Property& one : properties::in_order({saga_properties()})) all.push_back(one);
   return all;
 }
 

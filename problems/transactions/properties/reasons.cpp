@@ -23,12 +23,12 @@ struct Claims {
   Set<Piece> settled;   // voted or finished: a copy of its Prepare waits for nothing
 
   void observe(const Event& event) {
-    if (const auto* const prepare = check::delivered<Prepare>(event)) {
+    if (const auto* const prepare = properties::delivered<Prepare>(event)) {
       const Piece piece{prepare->transaction, event.node};
       if (!settled.contains(piece)) waiting.try_emplace(piece, event.number);
     } else if (const auto* const promise = record_of<Prepared>(event)) {
       hold({promise->transaction, event.node});
-    } else if (const auto* const vote = check::sent<VoteReply>(event)) {
+    } else if (const auto* const vote = properties::sent<VoteReply>(event)) {
       const Piece piece{vote->transaction, event.node};
       settle(piece);
       if (promises.open.contains(piece)) hold(piece);
@@ -84,7 +84,7 @@ struct Grounds {
     bool is_saga = false;
     bool has_reason = false;
   };
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Uptime& uptime;
   NodeId coordinator{};
   Map<TransactionId, Asking> asking;
@@ -93,12 +93,12 @@ struct Grounds {
 
   void observe(const Event& event) {
     if (event.kind == EventKind::deliver) return hear(event);
-    if (const auto* const begun = check::sent<BeginReply>(event)) {
+    if (const auto* const begun = properties::sent<BeginReply>(event)) {
       coordinator = event.node;
       numbers.insert(begun->transaction);
     }
     if (is_crash(event) && event.node == coordinator) old = numbers;
-    const auto* const step = check::sent<StepRequest>(event);
+    const auto* const step = properties::sent<StepRequest>(event);
     if (step != nullptr && step->action == Action::execute) {
       asking[step->transaction].is_saga = true;
       asking[step->transaction].steps.try_emplace(step->step, event.time);
@@ -162,7 +162,7 @@ struct NobodyAbortsForNothing {
   Set<TransactionId> aborted;
 
   Reason observe_before(const Event& event) {
-    if (const auto* const vote = check::sent<VoteReply>(event)) {
+    if (const auto* const vote = properties::sent<VoteReply>(event)) {
       return vote->vote == Vote::no ? judge_no({vote->transaction, event.node}) : std::nullopt;
     }
     if (const auto* const decided = output_of<Decided>(event)) {
@@ -207,7 +207,7 @@ struct NobodyAbortsForNothing {
 // One way to wait for a lock is to wait for the next copy of the Prepare: so the time counts only
 // while nothing at all goes wrong.
 struct WhoIsAskedVotes {
-  const check::Calm& calm;
+  const properties::Calm& calm;
   const Uptime& uptime;
   const Claims& claims;
   const Rounds& rounds;
@@ -216,12 +216,12 @@ struct WhoIsAskedVotes {
 
   Reason observe_before(const Event& event) const { return judge(event.time); }
   void observe(const Event& event) {
-    if (const auto* const prepare = check::delivered<Prepare>(event)) {
+    if (const auto* const prepare = properties::delivered<Prepare>(event)) {
       const Piece piece{prepare->transaction, event.node};
       if (heard_of.insert(piece).second) owed.try_emplace(piece);
-    } else if (const auto* const vote = check::sent<VoteReply>(event)) {
+    } else if (const auto* const vote = properties::sent<VoteReply>(event)) {
       owed.erase({vote->transaction, event.node});
-    } else if (const auto* const inquiry = check::delivered<Inquiry>(event)) {
+    } else if (const auto* const inquiry = properties::delivered<Inquiry>(event)) {
       heard_of.insert({inquiry->transaction, event.node});  // it may abort, and say no more
       owed.erase({inquiry->transaction, event.node});
     } else if (is_crash(event)) {
@@ -237,7 +237,7 @@ struct WhoIsAskedVotes {
       }
     }
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const { return owed.empty() ? Duration{} : reacted_within; }
 
   Reason judge(Time now) const {
@@ -255,11 +255,11 @@ struct WhoIsAskedVotes {
 }  // namespace
 
 std::vector<Property> reason_properties() {
-  return {check::always<NobodyAbortsForNothing>(
+  return {properties::always<NobodyAbortsForNothing>(
               {"TX-S4", "No veto without a reason",
                "Who can commit votes yes; if all do so in time, the transaction is committed.",
                "Bernstein, Hadzilacos and Goodman 1987, 7.3 (AC4)"}),
-          check::eventually<WhoIsAskedVotes>(
+          properties::eventually<WhoIsAskedVotes>(
               {"TX-L4", "A vote", "Who is asked to prepare votes as soon as its accounts are free.",
                "the exercise"})};
 }

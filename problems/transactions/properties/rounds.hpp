@@ -29,7 +29,7 @@ struct Rounds {
   Map<TransactionId, Row> rows;  // until all are told
 
   void observe(const Event& event) {
-    if (const auto* const request = check::delivered<TransferRequest>(event)) {
+    if (const auto* const request = properties::delivered<TransferRequest>(event)) {
       coordinator = event.node;
       clients.try_emplace(request->transaction, event.peer);
     }

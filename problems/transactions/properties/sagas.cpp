@@ -39,7 +39,7 @@ struct AllOrNothingInTheEnd {
     bool is_whole() const { return made.empty() || made.size() == steps; }
     bool is_as_told() const { return !told || (*told == Verdict::commit) == !made.empty(); }
   };
-  const check::Calm& calm;
+  const properties::Calm& calm;
   Map<TransactionId, Row> rows;
 
   Reason observe_before(const Event& event) {
@@ -53,7 +53,7 @@ struct AllOrNothingInTheEnd {
       rows[changed->transaction].made.insert(changed->step);
       rows[changed->transaction].undone.erase(changed->step);
     }
-    const auto* const reply = check::sent<StepReply>(event);
+    const auto* const reply = properties::sent<StepReply>(event);
     if (reply != nullptr && reply->result == Result::done) {
       Row& row = rows[reply->transaction];
       row.since = event.time;
@@ -70,7 +70,7 @@ struct AllOrNothingInTheEnd {
     }
     return reason;
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const {
     const bool is_owed = std::any_of(rows.begin(), rows.end(), [](const auto& one) {
       return !one.second.is_whole() || !one.second.is_as_told();
@@ -144,7 +144,7 @@ struct StepsAreUndoneInReverse {
 
   Reason observe(const Event& event) {
     if (Reason reason = judge_request(event)) return reason;
-    const auto* const reply = check::sent<StepReply>(event);
+    const auto* const reply = properties::sent<StepReply>(event);
     if (reply != nullptr && reply->action == Action::compensate) {
       called_off.insert({reply->transaction, reply->step});
     }
@@ -168,11 +168,11 @@ struct StepsAreUndoneInReverse {
   }
 
   Reason judge_request(const Event& event) {
-    const auto* const reply = check::delivered<StepReply>(event);
+    const auto* const reply = properties::delivered<StepReply>(event);
     if (reply != nullptr && reply->action == Action::execute) {
       answered[reply->transaction][{event.peer, reply->step}] = true;
     }
-    const auto* const request = check::sent<StepRequest>(event);
+    const auto* const request = properties::sent<StepRequest>(event);
     if (request == nullptr || request->action != Action::execute) return std::nullopt;
     Map<StepAt, bool>& steps = answered[request->transaction];
     const auto open =
@@ -192,7 +192,7 @@ struct SagasAreOnTheDisk {
 
   Reason observe(const Event& event) {
     const Disks::Disk& disk = disks.all.at(event.node);
-    const auto* const request = check::sent<StepRequest>(event);
+    const auto* const request = properties::sent<StepRequest>(event);
     if (request == nullptr || request->action != Action::execute) return std::nullopt;
     const std::vector<Change>& steps = value_at(disk.sagas, request->transaction);
     if (std::find(steps.begin(), steps.end(), request->change) != steps.end()) return std::nullopt;
@@ -226,15 +226,15 @@ struct NothingPaidInIsTakenBack {
   Map<TransactionId, Row> rows;
 
   Reason observe(const Event& event) {
-    if (const auto* const transfer = check::delivered<TransferRequest>(event)) {
+    if (const auto* const transfer = properties::delivered<TransferRequest>(event)) {
       rows[transfer->transaction].refusable = std::ranges::count_if(
           transfer->changes, [](const Change& one) { return one.amount < 0; });
-    } else if (const auto* const reply = check::delivered<StepReply>(event)) {
+    } else if (const auto* const reply = properties::delivered<StepReply>(event)) {
       Row& row = rows[reply->transaction];
       const StepAt step{event.peer, reply->step};
       const bool is_done = reply->action == Action::execute && reply->result == Result::done;
       if (is_done && row.asked.contains(step)) row.made.insert(step);
-    } else if (const auto* const request = check::sent<StepRequest>(event)) {
+    } else if (const auto* const request = properties::sent<StepRequest>(event)) {
       return judge(event, *request, rows[request->transaction]);
     }
     return std::nullopt;
@@ -276,14 +276,14 @@ struct SagasKeepGoing {
 
   Reason observe_before(const Event& event) {
     if (Reason reason = judge(event.time)) return reason;
-    if (const auto* const transfer = check::delivered<TransferRequest>(event)) {
+    if (const auto* const transfer = properties::delivered<TransferRequest>(event)) {
       orchestrator = event.node;
       if (requested.insert(transfer->transaction).second) untold.insert(transfer->transaction);
-    } else if (const auto* const told = check::sent<TransferReply>(event)) {
+    } else if (const auto* const told = properties::sent<TransferReply>(event)) {
       untold.erase(told->transaction);
-    } else if (const auto* const request = check::sent<StepRequest>(event)) {
+    } else if (const auto* const request = properties::sent<StepRequest>(event)) {
       return see_request(event, *request);
-    } else if (const auto* const reply = check::delivered<StepReply>(event)) {
+    } else if (const auto* const reply = properties::delivered<StepReply>(event)) {
       see_reply({reply->transaction, reply->step, reply->action}, event.time);
     } else if (const auto* const decided = output_of<Decided>(event)) {
       if (decided->verdict == Verdict::abort) return give_up(decided->transaction, event.time);
@@ -294,7 +294,7 @@ struct SagasKeepGoing {
     erase_if(latest, [&](const auto& one) { return !is_owed(one.first, one.second); });
     return std::nullopt;
   }
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
   Duration waits_for() const { return latest.empty() ? Duration{} : sent_within; }
 
   bool is_owed(TransactionId transaction, const Asked& one) const {
@@ -349,36 +349,36 @@ struct SagasKeepGoing {
 }  // namespace
 
 std::vector<Property> saga_properties() {
-  using check::Searched;
+  using properties::Searched;
   return {
-      check::eventually<AllOrNothingInTheEnd>(
+      properties::eventually<AllOrNothingInTheEnd>(
           {"SG-S1", "Semantic atomicity",
            "In the end all steps of a transaction are made, or none is left; and the client was "
            "told which.",
            "Garcia-Molina and Salem 1987"}),
-      check::always<EachChangeIsMadeOnce>(
+      properties::always<EachChangeIsMadeOnce>(
           {"SG-S2", "Idempotence",
            "Each change is made once, and undone once, however often it is asked for.",
            "Richardson 2018, chapter 4"}),
-      check::always<StepsAreUndoneInReverse>(
+      properties::always<StepsAreUndoneInReverse>(
           {"SG-S3", "Order",
            "Steps are made one after the other and undone in reverse order, and one that was "
            "called off is not made later.",
            "Garcia-Molina and Salem 1987"}),
-      check::always<SagasAreOnTheDisk>(
+      properties::always<SagasAreOnTheDisk>(
           {"SG-S4", "Durable progress",
            "A step is asked for only when the disk has the saga with all its steps.",
            "Richardson 2018, chapter 4"}),
-      check::always<NoAccountFallsBelowZero, Searched::yes>(
+      properties::always<NoAccountFallsBelowZero, Searched::yes>(
           {"SG-S5", "Countermeasure",
            "No account falls below 0, whatever other sagas do between two steps.",
            "Richardson 2018, chapter 4"}),
-      check::always<NothingPaidInIsTakenBack>(
+      properties::always<NothingPaidInIsTakenBack>(
           {"SG-S6", "Pivot",
            "Nothing is paid in, and no letter sent, while a step can be refused; from then on the "
            "saga does not turn back.",
            "Richardson 2018, chapter 4"}),
-      check::eventually<SagasKeepGoing>(
+      properties::eventually<SagasKeepGoing>(
           {"SG-L1", "Retries",
            "A step without an answer is asked for again; behind an answer comes the next step, or "
            "the word to the client.",

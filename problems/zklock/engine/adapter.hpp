@@ -13,7 +13,7 @@
 
 namespace dsys::zklock {
 
-class ServerSeat final : public live::LiveNode {
+class ServerSeat final : public engines::LiveNode {
  public:
   // Both outlive a crash of the seat.
   ServerSeat(Servers& servers, Witness& witness) : servers_(servers), witness_(witness) {}

@@ -52,7 +52,7 @@ struct Patient {
   Reason overdue;
   Duration overdue_since{};
 
-  Reason operator()(const Event& event, check::Judge& strict) {
+  Reason operator()(const Event& event, properties::Judge& strict) {
     time.observe(event);
     Reason reason = strict.observe(event);
     if (reason && reason != strict.finish({event.time})) return reason;
@@ -68,7 +68,7 @@ struct ExpiryIsLearned {
   std::map<SessionId, NodeId> clients;
   std::map<NodeId, std::vector<LockProtocol::Output>> withheld;
 
-  Reason operator()(const Event& event, check::Judge& strict) {
+  Reason operator()(const Event& event, properties::Judge& strict) {
     if (const auto* const opened = output_of<SessionOpened>(event)) {
       clients[opened->session] = opened->client;
     }
@@ -95,7 +95,7 @@ struct ExpiryIsLearned {
 struct EpochChanges {
   std::optional<Epoch> first;
 
-  Reason operator()(const Event& event, check::Judge& /*strict*/) {
+  Reason operator()(const Event& event, properties::Judge& /*strict*/) {
     constexpr Zxid zxids_in_epoch = Zxid{1} << 32U;
     const auto* const created = output_of<ZnodeCreated>(event);
     const auto* const removed = output_of<ZnodeRemoved>(event);
@@ -109,13 +109,13 @@ struct EpochChanges {
 
 }  // namespace
 
-std::vector<check::Property> properties_with_allowances() {
-  std::vector<check::Property> all = problem().properties;
+std::vector<properties::Property> properties_with_allowances() {
+  std::vector<properties::Property> all = problem().properties;
   for (const std::string_view id : {own_znode_only, no_lost_wake_up, timed_acquisition}) {
-    check::allow(all, id, Patient{});
+    properties::allow(all, id, Patient{});
   }
-  check::allow(all, suspect_discipline, ExpiryIsLearned{});
-  check::allow(all, leader_changes, EpochChanges{});
+  properties::allow(all, suspect_discipline, ExpiryIsLearned{});
+  properties::allow(all, leader_changes, EpochChanges{});
   return all;
 }
 

@@ -7,6 +7,6 @@
 
 namespace dsys::zklock {
 
-std::vector<check::Property> properties_with_allowances();
+std::vector<properties::Property> properties_with_allowances();
 
 }  // namespace dsys::zklock

@@ -1,8 +1,8 @@
 #include "problems/zklock/engine/engine.hpp"
 
-#include "problems/zklock/harness/participants.hpp"
-#include "problems/zklock/engine/allowances.hpp"
 #include "problems/zklock/engine/adapter.hpp"
+#include "problems/zklock/engine/allowances.hpp"
+#include "problems/zklock/harness/participants.hpp"
 #include "problems/zklock/properties/checkers.hpp"
 
 #include <memory>
@@ -15,9 +15,9 @@ namespace {
 
 constexpr unsigned ensemble_size = 3;
 
-class ZooKeeperVenue final : public live::Venue {
+class ZooKeeperVenue final : public engines::Venue {
  public:
-  ZooKeeperVenue(net::Site& site, const live::Setting& setting, const Scenario& /*scenario*/)
+  ZooKeeperVenue(net::Site& site, const engines::Setting& setting, const Scenario& /*scenario*/)
       : site_(site), setting_(setting) {}
 
   NodeFactory configure(NodeId self, const Value& config, const Implementation& given) override {
@@ -40,7 +40,7 @@ class ZooKeeperVenue final : public live::Venue {
 
  private:
   net::Site& site_;
-  const live::Setting& setting_;
+  const engines::Setting& setting_;
   std::optional<Servers> servers_;
   Witness witness_;
 };
@@ -65,11 +65,11 @@ Scenario leader_dies_scenario() {
       .nodes = 2,
       .nodes_min = 2,
       .length = 54s,
-      .link = {.delay = sim::Delay::fixed(5ms)},
+      .link = {.delay = simulator::Delay::fixed(5ms)},
       .script = {"when n1 emits Acquired say n1 has work for 10 s; its session lasts 8 s",
                  "after 1500ms crash leader"},
-      .properties =
-          check::ids_of(properties(), check::PropertyKind::always, {"ZK-W2", "ZK-W8", "ZK-W11"}),
+      .properties = properties::ids_of(properties(), properties::PropertyKind::always,
+                                       {"ZK-W2", "ZK-W8", "ZK-W11"}),
       .cast = owner_at_work};
 }
 
@@ -78,8 +78,8 @@ bool needs_ensemble(const Scenario& scenario) {
          scenario.name == "election" || scenario.name == "leaderless";
 }
 
-std::vector<live::RealScenario> ensemble_scenarios() {
-  std::vector<live::RealScenario> all{{leader_dies_scenario(), ensemble_size}};
+std::vector<engines::RealScenario> ensemble_scenarios() {
+  std::vector<engines::RealScenario> all{{leader_dies_scenario(), ensemble_size}};
   for (const Scenario& one : problem().scenarios) {
     if (needs_ensemble(one)) all.push_back({one, ensemble_size});
   }
@@ -94,7 +94,7 @@ problem::Problem problem_for_any_size() {
 }
 
 // Real servers talk to each other past the world's network: one lags only if it is stopped.
-void fit_to_zookeeper(Scenario& scenario, const live::Setting& /*setting*/) {
+void fit_to_zookeeper(Scenario& scenario, const engines::Setting& /*setting*/) {
   constexpr Duration for_patient_judges = 6s;  // a run ends sooner when all is done
   scenario.length += for_patient_judges;
   if (scenario.name == "lost-create") {
@@ -113,7 +113,7 @@ void fit_to_zookeeper(Scenario& scenario, const live::Setting& /*setting*/) {
   }
 }
 
-std::vector<live::RealFlaw> real_flaws() {
+std::vector<engines::RealFlaw> real_flaws() {
   return {{"zk.retry-create", {"ZK-S6", "lost-create"}},
           {"zk.create-is-lock", {"ZK-S1", "queue"}},
           {"zk.string-sort", {"ZK-S1", "queue"}},
@@ -136,9 +136,9 @@ std::vector<live::RealFlaw> real_flaws() {
 
 }  // namespace
 
-const live::Engine& engine() {
+const engines::Engine& engine() {
   static const problem::Problem real_problem = problem_for_any_size();
-  static const live::Engine on_zookeeper{
+  static const engines::Engine on_zookeeper{
       .problem = real_problem,
       .members = {1, ensemble_size},
       .takes_endpoints = true,
@@ -149,7 +149,7 @@ const live::Engine& engine() {
           {{{"short-lived"}, "it needs a server that looks for empty containers each second"}},
       .flaws = real_flaws(),
       .fit = fit_to_zookeeper,
-      .make_venue = live::venue_of<ZooKeeperVenue>};
+      .make_venue = engines::venue_of<ZooKeeperVenue>};
   return on_zookeeper;
 }
 

@@ -5,6 +5,6 @@
 
 namespace dsys::zklock {
 
-const live::Engine& engine();
+const engines::Engine& engine();
 
 }  // namespace dsys::zklock

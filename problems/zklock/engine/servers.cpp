@@ -102,7 +102,7 @@ bool remove_all(Visit& visit) {
 
 // --- Before the run ---
 
-Servers::Servers(net::Site& site, const live::Setting& setting, const LockConfig& config)
+Servers::Servers(net::Site& site, const engines::Setting& setting, const LockConfig& config)
     : site_(site), setting_(setting), tenancy_{"/" + setting.prefix} {
   for (const net::Address& one : setting.endpoints) members_.push_back({one});
   if (!setting.is_own()) return;

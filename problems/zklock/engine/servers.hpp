@@ -18,9 +18,9 @@ namespace dsys::zklock {
 class Servers {
  public:
   // Adds those of our own to the site.
-  Servers(net::Site& site, const live::Setting& setting, const LockConfig& config);
+  Servers(net::Site& site, const engines::Setting& setting, const LockConfig& config);
 
-  // As those of a live::Venue.
+  // As those of an engines::Venue.
   std::string who() const;
   void open();
   std::optional<NodeId> leader() const { return leader_; }
@@ -49,7 +49,7 @@ class Servers {
   bool move_out(const net::Address& address);
 
   net::Site& site_;
-  const live::Setting& setting_;
+  const engines::Setting& setting_;
   Tenancy tenancy_;
   std::vector<Member> members_;
   std::optional<NodeId> leader_;

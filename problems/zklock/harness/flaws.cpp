@@ -17,8 +17,8 @@
 namespace dsys::zklock {
 namespace {
 
-using check::change_sent;
-using check::sent_message;
+using properties::change_sent;
+using properties::sent_message;
 
 // The client at n1, n2, ..., the ensemble at s1, s2 and s3, and the resource at r1.
 NodeFactory node_of(NodeId self, const LockConfig& config, const Rules& rules) {
@@ -88,7 +88,7 @@ bool drop_listing(Effects& effects) {
     return sent_message<GetChildrenRequest>(effect) != nullptr;
   };
   if (std::erase_if(effects, lists) == 0) return false;
-  check::drop_set<RequestTimeout>(effects);
+  properties::drop_set<RequestTimeout>(effects);
   return true;
 }
 
@@ -206,7 +206,7 @@ struct BeginsAnew {
     }
     for (const Effect& effect : effects) {
       if (!std::holds_alternative<Emit>(effect)) continue;
-      const auto* const requested = check::emitted<Requested>(effect);
+      const auto* const requested = properties::emitted<Requested>(effect);
       wanted = requested == nullptr ? std::string() : requested->lock;
     }
   }
@@ -279,7 +279,7 @@ struct CloseSession {
 };
 
 // In the order in which an answer grows: taking it, waiting, giving it back, sessions, fencing.
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "zk.create-is-lock",
      .story = "A client that has created its znode believes that it owns the lock. But a "
               "sequential creation succeeds for every client.",
@@ -408,11 +408,11 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(node_of, reference_rules);
+  return properties::implementation_of(node_of, reference_rules);
 }
 
 std::vector<Flaw> flaws() {
-  return check::flaws_of(flaw_rows, node_of, reference_rules);
+  return properties::flaws_of(flaw_rows, node_of, reference_rules);
 }
 
 }  // namespace dsys::zklock

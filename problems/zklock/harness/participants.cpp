@@ -183,7 +183,7 @@ const problem::Casting& casting() {
            "servers:1..7 container_check:100ms.."),
        word<&Play::tells_tasks>(
            "tell-tasks", "false, for searches: the judges do not learn what each client is to do")},
-      {.length = 20s, .link = {.delay = sim::Delay::fixed(5ms)}});
+      {.length = 20s, .link = {.delay = simulator::Delay::fixed(5ms)}});
   return words;
 }
 

@@ -20,7 +20,7 @@ const problem::Problem& problem() {
        .patience = {.long_time = 8s, .has_connections = true},
        // A client's: what the servers tell each other, and what they and the resource keep and
        // tell, is left out.
-       .protocol = bridge::types_of_protocol<
+       .protocol = node_protocol::types_of_protocol<
            LockProtocol, LookingForLeader, Vote, NewLeader, JoinRequest, Proposal, Commit,
            LeaderPing, FollowerPing, ForwardedRequest, AttachRequest, AttachResponse, SessionMoved,
            ElectionTimeout, HeartbeatInterval, ContainerCheck, SessionExpiry, StoredPromise,
@@ -31,7 +31,7 @@ const problem::Problem& problem() {
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),
-       .mark_operation = check::between<Requested, Released>});
+       .mark_operation = properties::between<Requested, Released>});
   return whole;
 }
 

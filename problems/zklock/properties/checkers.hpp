@@ -18,11 +18,11 @@
 
 namespace dsys::zklock {
 
-using check::Calm;
-using check::is_boot;
-using check::is_crash;
-using check::Reason;
-using check::value_at;
+using properties::Calm;
+using properties::is_boot;
+using properties::is_crash;
+using properties::Reason;
+using properties::value_at;
 
 std::vector<Property> safety_properties();
 std::vector<Property> session_properties();
@@ -411,11 +411,11 @@ struct Lag {
   void follow(const Event& event) {
     if (is_crash(event)) seen.erase(event.node);
     if (is_server(event.node)) {
-      if (check::sent<JoinRequest>(event) != nullptr) behind.insert(event.node);
-      const bool has_history =
-          check::delivered<NewLeader>(event) != nullptr || check::sent<NewLeader>(event) != nullptr;
+      if (properties::sent<JoinRequest>(event) != nullptr) behind.insert(event.node);
+      const bool has_history = properties::delivered<NewLeader>(event) != nullptr ||
+                               properties::sent<NewLeader>(event) != nullptr;
       if (has_history || is_crash(event)) behind.erase(event.node);
-    } else if (const auto* const request = check::sent<ConnectRequest>(event)) {
+    } else if (const auto* const request = properties::sent<ConnectRequest>(event)) {
       hiding.erase(event.node);
       if (request->last_zxid < seen[event.node]) hiding.insert(event.node);
     } else if (event.kind == EventKind::deliver && is_from_own_server(event)) {

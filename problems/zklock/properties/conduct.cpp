@@ -51,7 +51,7 @@ struct AllOfTheWork {
       } else if (work.owns) {
         return judge_errand(event, *task, work);
       }
-    } else if (task->increments == 0 && check::sent<ReadRequest>(event) != nullptr) {
+    } else if (task->increments == 0 && properties::sent<ReadRequest>(event) != nullptr) {
       return fmt::format("{} reads the counter, and was only to hold the lock", event.node);
     } else if (const auto* const lost = output_of<Lost>(event)) {
       if (lost->lock == task->lock) work.owns = false;
@@ -330,7 +330,7 @@ struct CarriesOn {
     }
   }
 
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
 
   Duration waits_for() const {
     Duration longest{};
@@ -409,27 +409,27 @@ struct SessionsAreKeptAlive {
 }  // namespace
 
 std::vector<Property> conduct_properties() {
-  return {check::always<AllOfTheWork>(
+  return {properties::always<AllOfTheWork>(
               {"ZK-S8", "All of the work",
                "Whoever gives the lock back has done what it was to do under it: as many "
                "increments, no more and no fewer, each read, worked for and answered.",
                "the exercise"}),
-          check::always<EachReportHasItsPlace>(
+          properties::always<EachReportHasItsPlace>(
               {"ZK-S9", "Each report has its place",
                "Acquired follows Requested; one Released or one Lost follows each Acquired, with "
                "its token; GaveUp comes from a waiter, when its time is over.",
                "the exercise"}),
-          check::always<OneRequestARound>(
+          properties::always<OneRequestARound>(
               {"ZK-S10", "One request a round",
                "A client begins a round when the one before it is over and it has rested, and "
                "only as often as it was to; a waiter whose session ends is in the same round.",
                "the exercise"}),
-          check::eventually<CarriesOn>(
+          properties::eventually<CarriesOn>(
               {"ZK-L8", "Carries on",
                "An owner that nobody disturbs goes on with its work; and who has rounds to do "
                "begins the next.",
                "the exercise"}),
-          check::eventually<SessionsAreKeptAlive>(
+          properties::eventually<SessionsAreKeptAlive>(
               {"ZK-L9", "Sends pings",
                "Who owns the lock or waits for it is never silent towards its server for more than "
                "two thirds of the timeout that was granted.",

@@ -229,54 +229,55 @@ struct ReadersShare {
 }  // namespace
 
 std::vector<Property> fencing_properties() {
-  return {check::always<StaleWritesAreRefused, check::Searched::yes>(
+  return {properties::always<StaleWritesAreRefused, properties::Searched::yes>(
               {"ZK-S2", "Fenced effects",
                "Once a request of one owner was served, no write of an earlier owner is accepted; "
                "and the latest owner is not refused.",
                "Kleppmann 2016; Junqueira, Note on fencing and distributed locks (2016)"}),
-          check::always<NoIncrementIsLost, check::Searched::yes>(
+          properties::always<NoIncrementIsLost, properties::Searched::yes>(
               {"ZK-S7", "Exact counter",
                "Each write that the resource accepts makes the counter one more than it was.",
                "Kleppmann 2016"})};
 }
 
 std::vector<Property> witnesses() {
-  return {check::seen<Acquired>("ZK-W1", "the lock is acquired", "A client acquires the lock.",
-                                [](NodeId client, const Acquired& one) {
-                                  return fmt::format("{} with token {}", client, one.token);
-                                }),
-          check::sometimes<LockChangesHands>("ZK-W2", "the lock changes hands",
-                                             "Two clients own the lock one after the other."),
-          check::seen<Served>("ZK-W3", "the counter is written", "A client writes the counter.",
-                              [](NodeId, const Served& one) -> Reason {
-                                if (one.access == Access::read) return std::nullopt;
-                                return fmt::format("{} wrote {}", one.client, one.value);
-                              }),
-          check::seen<Refused>("ZK-W4", "a stale request arrives",
-                               "The resource refuses a request of an owner that was.",
-                               [](NodeId, const Refused& one) {
-                                 return fmt::format(
-                                     "the {} of {} with token {} came after token {}",
-                                     enumerator_name(one.access), one.client, one.token,
-                                     one.highest_token);
+  return {
+      properties::seen<Acquired>("ZK-W1", "the lock is acquired", "A client acquires the lock.",
+                                 [](NodeId client, const Acquired& one) {
+                                   return fmt::format("{} with token {}", client, one.token);
+                                 }),
+      properties::sometimes<LockChangesHands>("ZK-W2", "the lock changes hands",
+                                              "Two clients own the lock one after the other."),
+      properties::seen<Served>("ZK-W3", "the counter is written", "A client writes the counter.",
+                               [](NodeId, const Served& one) -> Reason {
+                                 if (one.access == Access::read) return std::nullopt;
+                                 return fmt::format("{} wrote {}", one.client, one.value);
                                }),
-          check::sometimes<TwoBelieve>(
-              "ZK-W5", "two believe",
-              "Two clients believe at once that they own the lock, which no lock can prevent."),
-          check::sometimes<SecondLockIsTaken>("ZK-W6", "a second lock is taken",
-                                              "An owner takes another lock beside the first."),
-          check::sometimes<WaiterGivesUp>("ZK-W7", "a waiter gives up",
-                                          "A waiter has waited for too long."),
-          check::sometimes<LeaderChanges>("ZK-W8", "the leader changes",
-                                          "Another server leads the ensemble."),
-          check::sometimes<DirectoryIsUsedAgain>(
-              "ZK-W9", "the directory is used again",
-              "A lock is acquired after an empty directory was removed."),
-          check::sometimes<ReadersShare>("ZK-W10", "readers share",
-                                         "Two clients read under the lock at once."),
-          check::sometimes<OwnerGoesOnElsewhere>(
-              "ZK-W11", "an owner goes on with another server",
-              "An owner loses its connection, and works on in the same session over the next.")};
+      properties::seen<Refused>("ZK-W4", "a stale request arrives",
+                                "The resource refuses a request of an owner that was.",
+                                [](NodeId, const Refused& one) {
+                                  return fmt::format(
+                                      "the {} of {} with token {} came after token {}",
+                                      enumerator_name(one.access), one.client, one.token,
+                                      one.highest_token);
+                                }),
+      properties::sometimes<TwoBelieve>(
+          "ZK-W5", "two believe",
+          "Two clients believe at once that they own the lock, which no lock can prevent."),
+      properties::sometimes<SecondLockIsTaken>("ZK-W6", "a second lock is taken",
+                                               "An owner takes another lock beside the first."),
+      properties::sometimes<WaiterGivesUp>("ZK-W7", "a waiter gives up",
+                                           "A waiter has waited for too long."),
+      properties::sometimes<LeaderChanges>("ZK-W8", "the leader changes",
+                                           "Another server leads the ensemble."),
+      properties::sometimes<DirectoryIsUsedAgain>(
+          "ZK-W9", "the directory is used again",
+          "A lock is acquired after an empty directory was removed."),
+      properties::sometimes<ReadersShare>("ZK-W10", "readers share",
+                                          "Two clients read under the lock at once."),
+      properties::sometimes<OwnerGoesOnElsewhere>(
+          "ZK-W11", "an owner goes on with another server",
+          "An owner loses its connection, and works on in the same session over the next.")};
 }
 
 }  // namespace dsys::zklock

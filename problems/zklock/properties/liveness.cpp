@@ -49,7 +49,7 @@ struct TheLockIsOwnedAgain {
     return judge(event.time);
   }
 
-  Reason finish(const check::Ending& ending) { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) { return judge(ending.time); }
 
   Duration waits_for() const { return wanting.since.empty() ? Duration{} : patience(); }
 
@@ -126,7 +126,7 @@ struct ReleaseIsPrompt {
     }
   }
 
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
 
   Duration waits_for() const {
     return turns.empty() ? Duration{} : peace.with_settling(hand_over_within);
@@ -248,7 +248,7 @@ struct NoLostWakeUp {
     }
   }
 
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
 
   Duration waits_for() const {
     const auto waits = [&](const auto& one) {
@@ -336,7 +336,7 @@ struct NothingIsLeftBehind {
     erase_if(due, [&](const auto& one) { return ledger.znode(one.first).client == client; });
   }
 
-  Reason finish(const check::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
 
   Duration waits_for() const {
     return due.empty() ? Duration{} : peace.with_settling(removal_within);
@@ -358,30 +358,30 @@ struct NothingIsLeftBehind {
 
 std::vector<Property> liveness_properties() {
   return {
-      check::eventually<TheLockIsOwnedAgain>(
+      properties::eventually<TheLockIsOwnedAgain>(
           {"ZK-L1", "Crash release",
            "When the owner has crashed, the next in line owns the lock within the session's "
            "timeout and two ticks, and a full timeout more after a change of the leader.",
            "ZooKeeper source, ExpiryQueue and SessionTrackerImpl"}),
-      check::eventually<ReleaseIsPrompt>(
+      properties::eventually<ReleaseIsPrompt>(
           {"ZK-L2", "Prompt release",
            "A lock that is given back, or is free, is had after a few messages, whatever the "
            "session's timeout.",
            "ZooKeeper recipes, locks"}),
-      check::eventually<InTheOrderOfNumbers>(
+      properties::eventually<InTheOrderOfNumbers>(
           {"ZK-L3", "First come, first served",
            "The lock is owned in the order in which the znodes were created.",
            "ZooKeeper recipes, locks"}),
-      check::eventually<NoHerd>(
+      properties::eventually<NoHerd>(
           {"ZK-L4", "No herd",
            "A change wakes at most one waiter, and a release costs a few requests, however "
            "many wait.",
            "ZooKeeper recipes, locks"}),
-      check::always<NoLostWakeUp>(
+      properties::always<NoLostWakeUp>(
           {"ZK-L5", "No lost wake-up",
            "Whoever has the first znode of the queue does not go on waiting.",
            "ZooKeeper recipes, locks"}),
-      check::always<NothingIsLeftBehind>(
+      properties::always<NothingIsLeftBehind>(
           {"ZK-L6", "Timed acquisition",
            "Who has waited for as long as it was to gives up, leaves no znode, and does not own "
            "the lock later.",

@@ -154,12 +154,12 @@ struct OwnersKeepIt {
 }  // namespace
 
 std::vector<Property> session_properties() {
-  return {check::always<SuspectsDoNothing, check::Searched::yes>(
+  return {properties::always<SuspectsDoNothing, properties::Searched::yes>(
               {"ZK-S5", "Suspect discipline",
                "Between the loss of a connection and a look at its znode over the next one, and "
                "after the end of its session, a client asks the resource for nothing.",
                "Curator, error handling; ZooKeeper programmer's guide, sessions"}),
-          check::eventually<OwnersKeepIt>(
+          properties::eventually<OwnersKeepIt>(
               {"ZK-L7", "Long hold",
                "An owner keeps the lock over a loss of connection, or a change of the ensemble's "
                "leader, that ends well within its session's timeout.",

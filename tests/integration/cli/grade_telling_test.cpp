@@ -76,11 +76,11 @@ TEST_CASE("a lost linearizability names the request that came twice from one of 
                         .fields = "call=2"};
   };
   const std::vector entries{request(10ms, 1), request(20ms, 2), request(90ms, 1), request(95ms, 2)};
-  check::Verdict verdict{.text = {.name = "Linearizability"}, .reason = "c1's x := 1"};
-  CHECK(story::doubled_request(entries, verdict) ==
+  properties::Verdict verdict{.text = {.name = "Linearizability"}, .reason = "c1's x := 1"};
+  CHECK(narration::doubled_request(entries, verdict) ==
         "n1 was given c1's Request call=2 twice: at 10ms and at 90ms.");
   verdict.reason = "c3's x := 1";
-  CHECK(story::doubled_request(entries, verdict).empty());
+  CHECK(narration::doubled_request(entries, verdict).empty());
 }
 
 TEST_CASE("a program that writes into its watched folder is not graded for ever") {

@@ -26,7 +26,7 @@ struct Drawn {
 };
 
 // The `number`th operation writes that number, or claims to have seen an earlier one.
-Drawn drawn_operation(const verdict::HistoryModel& model, std::uint64_t number, Random& random) {
+Drawn drawn_operation(const history::HistoryModel& model, std::uint64_t number, Random& random) {
   const std::string own = std::to_string(number);
   const std::string seen = std::to_string(1 + random.below(number));
   const std::string first(model.operations.front());
@@ -51,7 +51,7 @@ Drawn drawn_operation(const verdict::HistoryModel& model, std::uint64_t number, 
   return {first == "enqueue" ? "dequeue" : "read", "null", is_set ? "[" + seen + "]" : seen};
 }
 
-std::vector<Json> drawn_history(const verdict::HistoryModel& model, Random& random) {
+std::vector<Json> drawn_history(const history::HistoryModel& model, Random& random) {
   std::vector<Json> records;
   std::array<std::optional<Drawn>, 2> open;
   const std::uint64_t count = 2 + random.below(1 + random.below(8));
@@ -126,7 +126,7 @@ const std::string wrote_one =
 }  // namespace
 
 TEST_CASE("history: lines, CRLF, EDN and a list on one line have one verdict in every model") {
-  for (const verdict::HistoryModel& model : verdict::history_models()) {
+  for (const history::HistoryModel& model : history::history_models()) {
     const std::string name(model.name);
     CAPTURE(name);
     const std::string options = name == "semaphore"      ? "--initial 2"
@@ -237,7 +237,7 @@ TEST_CASE(
 }
 
 TEST_CASE("history: keys are independent in every model, as a member and in the value") {
-  for (const verdict::HistoryModel& model : verdict::history_models()) {
+  for (const history::HistoryModel& model : history::history_models()) {
     const std::string name(model.name);
     const std::string options = name == "semaphore" ? "--initial 2" : "";
     Random random(4);

@@ -406,7 +406,7 @@ TEST_CASE("interview: all fits 60 columns, with each command on one line") {
       std::istringstream lines(ran.out);
       for (std::string line; std::getline(lines, line);) {
         CAPTURE(line);
-        CHECK(screen::columns_of(line) <= 60);
+        CHECK(terminal::columns_of(line) <= 60);
         if (has(line, "`dsys")) CHECK(line.find('`', line.rfind("`dsys") + 1) != std::string::npos);
       }
     }

@@ -51,9 +51,9 @@ TEST_CASE("the time left of a check is that of all its scenarios, each by its si
   progress.finish_scenario();
   CHECK(progress.share(0, 10) == of_short_one);
   CHECK(progress.share(10, 10) == 1);
-  CHECK(screen::time_left(0.25, 10) == "about 30 s left");
-  CHECK(screen::time_left(0.25, 820) == "about 41 min left");
-  CHECK(screen::time_left(0.001, 36) == "about 10 h left");
+  CHECK(terminal::time_left(0.25, 10) == "about 30 s left");
+  CHECK(terminal::time_left(0.25, 820) == "about 41 min left");
+  CHECK(terminal::time_left(0.001, 36) == "about 10 h left");
 }
 
 TEST_CASE("a compiler may remove its temporary files when the grade is ended") {

@@ -41,7 +41,7 @@ constexpr const char* stale_read =
 TEST_CASE("the help on scenarios fits a screen, and its example runs and is answered") {
   const std::string help = run_dsys("help scenarios").out;
   CHECK(std::count(help.begin(), help.end(), '\n') < 24);
-  for (const auto line : pieces_between(help, '\n')) CHECK(screen::columns_of(line) <= 80);
+  for (const auto line : pieces_between(help, '\n')) CHECK(terminal::columns_of(line) <= 80);
   const Ran ran = with_day(
       "", "dsys help scenarios | sed -n '/^  scenario/,/^$/p' >day.txt && dsys raft demo day.txt");
   CHECK(ran.status == 0);
@@ -52,10 +52,10 @@ TEST_CASE("each built-in scenario, printed as a file, is read as the same scenar
   for (const cli::PlannedProblem& planned : all_problems()) {
     const problem::Problem& whole = planned.problem();
     CHECK(run_dsys(std::string(whole.name) + " help cast").status == 0);
-    for (const sim::Scenario& one : whole.scenarios) {
+    for (const simulator::Scenario& one : whole.scenarios) {
       const std::string text = problem::scenario_text(one);
       CAPTURE(text);
-      const sim::Scenario again = read_scenarios(whole, "day.txt", text).scenarios.at(0);
+      const simulator::Scenario again = read_scenarios(whole, "day.txt", text).scenarios.at(0);
       CHECK(again.script == one.script);
       CHECK(again.properties == one.properties);
       CHECK(again.length == one.length);

@@ -30,7 +30,7 @@ void check_line_of_talk_refused(const std::string& line, std::string_view compla
 TEST_CASE("the help on talks fits a screen, and in its example the quoted lease is taken") {
   const std::string help = run_dsys("help talks").out;
   CHECK(std::count(help.begin(), help.end(), '\n') < 24);
-  for (const auto line : pieces_between(help, '\n')) CHECK(screen::columns_of(line) <= 80);
+  for (const auto line : pieces_between(help, '\n')) CHECK(terminal::columns_of(line) <= 80);
   const Ran ran = run_shell(
       "dsys help talks | sed -n '/^  scenario/,/^$/p' >talk.txt && "
       "dsys cache demo talk.txt --trace messages");

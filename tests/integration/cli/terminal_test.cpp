@@ -47,7 +47,7 @@ void check_fits(const Screen& screen, const std::string& words, int status) {
   for (const std::string& row : rows_in(ran.out)) {
     CAPTURE(row);
     // A bar of progress is wiped out.
-    CHECK((screen::columns_of(row) <= screen.columns || has(row, "\033[K")));
+    CHECK((terminal::columns_of(row) <= screen.columns || has(row, "\033[K")));
   }
 }
 
@@ -86,7 +86,7 @@ TEST_CASE("screen: an error breaks between words, and is one line in a pipe") {
     const std::vector<std::string> piped = rows_in(run_dsys(words).err);
     REQUIRE(piped.size() == 1);
     CHECK(piped[0].size() > 80);
-    CHECK(rows_in(on({}, words).out) == screen::lines_within(piped[0], 80));
+    CHECK(rows_in(on({}, words).out) == terminal::lines_within(piped[0], 80));
   }
 }
 
@@ -102,10 +102,10 @@ TEST_CASE("screen: stories, traces and reports fit, and JSON stays one line") {
 }
 
 TEST_CASE("screen: a long line goes on below its last column, in its style") {
-  CHECK(screen::fitted("  --a  one two three four\nfits  so\n", 20) ==
+  CHECK(terminal::fitted("  --a  one two three four\nfits  so\n", 20) ==
         "  --a  one two three\n       four\nfits  so\n");
-  CHECK(screen::fitted("\033[1mone two\033[0m", 5) == "\033[1mone\033[0m\n\033[1mtwo\033[0m");
-  CHECK(screen::fitted("a 0123456789", 8) == "a 0123456789");
+  CHECK(terminal::fitted("\033[1mone two\033[0m", 5) == "\033[1mone\033[0m\n\033[1mtwo\033[0m");
+  CHECK(terminal::fitted("a 0123456789", 8) == "a 0123456789");
 }
 
 TEST_CASE("screen: dsys alone fits, however much has been begun") {

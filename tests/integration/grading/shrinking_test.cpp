@@ -15,14 +15,14 @@
 namespace dsys {
 namespace {
 
-std::optional<story::ShrunkRun> shrunk_exposure(const problem::Problem& problem,
-                                                const check::Flaw& flaw,
-                                                const check::Exposure& exposure) {
+std::optional<narration::ShrunkRun> shrunk_exposure(const problem::Problem& problem,
+                                                    const properties::Flaw& flaw,
+                                                    const properties::Exposure& exposure) {
   const problem::ImplementationChoice choice{.flaw = &flaw};
-  return story::shrunk_run(problem, choice,
-                           {.scenario = std::string(exposure.scenario),
-                            .options = {.seed = exposure.seed},
-                            .property = exposure.property});
+  return narration::shrunk_run(problem, choice,
+                               {.scenario = std::string(exposure.scenario),
+                                .options = {.seed = exposure.seed},
+                                .property = exposure.property});
 }
 
 struct Pinned {
@@ -42,11 +42,11 @@ TEST_CASE("known flaws are shrunk to so many nodes, clients, faults and events")
         Pinned{"accept-stale-term", 3, 1, 7, 265}, Pinned{"heartbeat-appends", 5, 1, 0, 432},
         Pinned{"ack-first", 5, 1, 0, 467}, Pinned{"commit-last-index", 3, 1, 4, 420},
         Pinned{"count-duplicate-votes", 5, 0, 2, 151}, Pinned{"match-from-now", 3, 1, 5, 186}}) {
-    const check::Flaw& flaw = *problem::find_flaw(raft, pinned.flaw);
+    const properties::Flaw& flaw = *problem::find_flaw(raft, pinned.flaw);
     const auto shrunk = shrunk_exposure(raft, flaw, flaw.exposures.front());
     CAPTURE(std::string(pinned.flaw));
     REQUIRE(shrunk.has_value());
-    CAPTURE(story::shrunk_sentence(raft, *shrunk));
+    CAPTURE(narration::shrunk_sentence(raft, *shrunk));
     CHECK(shrunk->after.nodes == pinned.nodes);
     CHECK(shrunk->after.others == pinned.others);
     CHECK(shrunk->after.faults == pinned.faults);

@@ -1,8 +1,8 @@
 // Judges before events made by hand: those that no flaw breaks, and the limits of the others.
 #include "problems/cache/harness/parts.hpp"
 
-#include "tests/unit/cache/names.hpp"
 #include "tests/support/checker_fixture.hpp"
+#include "tests/unit/cache/names.hpp"
 
 #include <doctest/doctest.h>
 
@@ -303,7 +303,7 @@ TEST_CASE("a wait for a cache ends within three times its time, and a little") {
 
 TEST_CASE("a run that ends while a user waits has not judged whether it is answered") {
   for (const bool waits : {false, true}) {
-    check::Monitor monitor(problem::properties_named(properties(), {"CA-L4"}));
+    properties::Monitor monitor(problem::properties_named(properties(), {"CA-L4"}));
     const auto given = CacheProtocol::Output(Given{n1, {.role = Role::application}}).shared();
     const auto read = CacheProtocol::Message(ReadRequest{1, "k"}).shared();
     monitor.observe({.kind = EventKind::emit, .node = c1, .output = given.get()});

@@ -343,7 +343,7 @@ TEST_CASE("CP-L1 takes an error for no answer, and sees none at all") {
 TEST_CASE("CP-L3 lets the smaller side refuse without asking, until the network heals") {
   problem::RunRequest request{.scenario = "proof", .properties = {"CP-L3"}};
   problem::implementation_named(problem(), "flaw:stays-closed").play_in(request);
-  const check::Verdict verdict = problem().run(request).result.verdicts.at(0);
+  const properties::Verdict verdict = problem().run(request).result.verdicts.at(0);
   CHECK(verdict.is_broken());
   constexpr Time healed = 3500ms;
   CHECK(verdict.time > healed);
@@ -359,13 +359,13 @@ TEST_CASE("CP-L4 gives a consistent store time for an answer, and no more") {
 
 TEST_CASE(
     "CP-L4 is not judged by a run that ends while a request has time, and minds a slow clock") {
-  const auto outcome = [](const check::RunOptions& options) {
+  const auto outcome = [](const properties::RunOptions& options) {
     const problem::RunRequest request{
         .scenario = "too-late", .properties = {"CP-L4"}, .options = options};
     return problem().run(request).result.verdicts.at(0).outcome;
   };
-  CHECK(outcome({.length = 1s}) == check::Verdict::Outcome::not_judged);
-  CHECK(outcome({.faults = {"10ms clock n1 50%"}}) == check::Verdict::Outcome::holds);
+  CHECK(outcome({.length = 1s}) == properties::Verdict::Outcome::not_judged);
+  CHECK(outcome({.faults = {"10ms clock n1 50%"}}) == properties::Verdict::Outcome::holds);
 }
 
 }  // namespace dsys::cap

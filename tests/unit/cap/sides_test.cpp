@@ -21,7 +21,7 @@ namespace {
 Json shown(const problem::OwnValues& values) {
   const std::string path =
       (std::filesystem::temp_directory_path() / fmt::format("dsys-sides-{}", ::getpid())).string();
-  screen::Terminal terminal("--out", path);
+  terminal::Terminal terminal("--out", path);
   sides_demo().show(values, true, terminal);
   terminal.finish();
   std::ostringstream text;

@@ -43,7 +43,7 @@ TEST_CASE("what is no HTTP is not waited for") {
 
 TEST_CASE("a large page of metrics is served while another visitor says nothing") {
   Site site("a test");
-  live::MetricsEndpoint server(0);
+  engines::MetricsEndpoint server(0);
   const Stream silent(site.board(), server.address());
   Stream visitor(site.board(), server.address());
   visitor.send("GET /metrics HTTP/1.1\r\n\r\n");
@@ -55,7 +55,7 @@ TEST_CASE("a large page of metrics is served while another visitor says nothing"
     return answer.is_whole;
   });
   CHECK(answer.body.size() == size + 1);
-  CHECK_THROWS_AS(live::MetricsEndpoint(server.address().port), UsageError);
+  CHECK_THROWS_AS(engines::MetricsEndpoint(server.address().port), UsageError);
 }
 
 TEST_CASE("addresses are taken as etcdctl takes them") {
@@ -92,12 +92,12 @@ TEST_CASE("a site says when its folder has too little room, and takes the folder
 }
 
 TEST_CASE("base64 is that of RFC 4648, there and back") {
-  CHECK(live::base64("f") == "Zg==");
-  CHECK(live::base64("fooba") == "Zm9vYmE=");
-  CHECK(live::base64("\xFB\xFF\xFE") == "+//+");
+  CHECK(engines::base64("f") == "Zg==");
+  CHECK(engines::base64("fooba") == "Zm9vYmE=");
+  CHECK(engines::base64("\xFB\xFF\xFE") == "+//+");
   DatumReader reader(Syntax::json);
   REQUIRE(reader.read(R"({"key":"+//+Zm9vYg=="})", true) == DatumReader::Found::whole);
-  CHECK(live::bytes_in(reader.datum(), "key") == std::string("\xFB\xFF\xFE") + "foob");
+  CHECK(engines::bytes_in(reader.datum(), "key") == std::string("\xFB\xFF\xFE") + "foob");
 }
 
 }  // namespace dsys::net

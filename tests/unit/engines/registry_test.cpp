@@ -12,7 +12,7 @@
 namespace dsys::service {
 namespace {
 
-const live::EtcdSpace registry_space{.prefix = "r/"};
+const engines::EtcdSpace registry_space{.prefix = "r/"};
 
 // Nothing if the answer is none, or of another type.
 template <typename Wanted>

@@ -37,7 +37,7 @@ struct WitnessBench {
     witness.tell_grant(context, n1, {.id = 7, .ttl = 5});
     witness.tell(context);
     for (const Effect& effect : effects) {
-      if (const auto* const output = check::emitted<Output>(effect)) return *output;
+      if (const auto* const output = properties::emitted<Output>(effect)) return *output;
     }
     return std::nullopt;
   }

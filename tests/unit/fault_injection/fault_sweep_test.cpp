@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::check {
+namespace dsys::fault_injection {
 namespace {
 
 using Texts = std::vector<std::string>;
@@ -91,4 +91,4 @@ TEST_CASE("a second fault strikes first what only the first has caused, and for 
   CHECK(pairs[1].faults == Texts{"event 2 lose-message", "event 3 lose-message"});
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::fault_injection

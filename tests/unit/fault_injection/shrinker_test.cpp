@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::check {
+namespace dsys::fault_injection {
 namespace {
 
 using Texts = std::vector<std::string>;
@@ -108,28 +108,28 @@ TEST_CASE("a step that is taken away hands on the moment that it waited for") {
 
 TEST_CASE("with fewer nodes and clients, splits lose their names and other steps go with them") {
   const Texts gone{"n3", "c1", "n6"};
-  CHECK(sim::without_nodes("when n2 emits Applied split n1,n2,c1|n3,n6,c2", gone) ==
+  CHECK(simulator::without_nodes("when n2 emits Applied split n1,n2,c1|n3,n6,c2", gone) ==
         "when n2 emits Applied split n1,n2|c2");
-  CHECK(sim::without_nodes("split n1,n2|n3,n6", gone) == std::nullopt);
-  CHECK(sim::without_nodes("split n3,n6|*", gone) == std::nullopt);
-  CHECK(sim::without_nodes("after 50ms clock n3 200%", gone) == std::nullopt);
-  CHECK(sim::without_nodes("drop n1->n3 100%", gone) == std::nullopt);
-  CHECK(sim::without_nodes("when n1 receives Vote from n6 heal", gone) == std::nullopt);
-  CHECK(sim::without_nodes("drop n1->* 100%", gone) == "drop n1->* 100%");
+  CHECK(simulator::without_nodes("split n1,n2|n3,n6", gone) == std::nullopt);
+  CHECK(simulator::without_nodes("split n3,n6|*", gone) == std::nullopt);
+  CHECK(simulator::without_nodes("after 50ms clock n3 200%", gone) == std::nullopt);
+  CHECK(simulator::without_nodes("drop n1->n3 100%", gone) == std::nullopt);
+  CHECK(simulator::without_nodes("when n1 receives Vote from n6 heal", gone) == std::nullopt);
+  CHECK(simulator::without_nodes("drop n1->* 100%", gone) == "drop n1->* 100%");
 }
 
 TEST_CASE("a step comes apart into its trigger and its fault") {
-  const auto trigger = [](const char* step) { return sim::halves_of(step).trigger; };
+  const auto trigger = [](const char* step) { return simulator::halves_of(step).trigger; };
   CHECK(trigger("heal").empty());
   CHECK(trigger("300ms crash n1") == "300ms");
   CHECK(trigger("after 50ms restart n1") == "after 50ms");
   CHECK(trigger("when emits BecameLeader say The first, 300ms") == "when emits BecameLeader");
   CHECK(trigger("when n2 sends Vote to n3 term>=2 crash n1") == "when n2 sends Vote to n3 term>=2");
   CHECK(trigger("when n1 syncs crash n1") == "when n1 syncs");
-  CHECK(sim::halves_of("when n1 syncs crash n1").fault == "crash n1");
-  CHECK(sim::is_fault("heal"));
-  CHECK_FALSE(sim::is_fault("after 1s say hello"));
-  CHECK_THROWS_AS((void)sim::halves_of("300 crash n1"), UsageError);
+  CHECK(simulator::halves_of("when n1 syncs crash n1").fault == "crash n1");
+  CHECK(simulator::is_fault("heal"));
+  CHECK_FALSE(simulator::is_fault("after 1s say hello"));
+  CHECK_THROWS_AS((void)simulator::halves_of("300 crash n1"), UsageError);
 }
 
 TEST_CASE("the shrinker never makes more runs than it may, and what it gives breaks") {
@@ -204,4 +204,4 @@ TEST_CASE("the same task gives the same result") {
   CHECK(first->runs == second->runs);
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::fault_injection

@@ -19,9 +19,9 @@ namespace {
 using problem::Rubric;
 using problem::seeds_of_grading;
 
-using check::Mishap;
-using check::PropertyKind;
-using check::Verdict;
+using fault_injection::Mishap;
+using properties::PropertyKind;
+using properties::Verdict;
 
 // A: what must hold in "plain"; B: in the drill "short", with power losses only.
 Rubric rubric() {
@@ -47,7 +47,7 @@ Rubric rubric() {
 using Breaks = std::function<bool(const GradedRun& run, std::string_view property)>;
 
 Outcome run_of(const GradedRun& run, const Breaks& breaks) {
-  check::RunResult result;
+  properties::RunResult result;
   if (run.finds_places) {
     result.places = {{.event = 3, .kind = EventKind::write, .node = node_id('n', 1)},
                      {.event = 4, .kind = EventKind::send, .node = node_id('n', 1)}};

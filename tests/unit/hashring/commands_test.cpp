@@ -59,7 +59,7 @@ void check_refused(const problem::OwnValues& values, const std::string& part) {
 std::string shown(const problem::OwnValues& values, bool json) {
   const ScratchFile file("");
   const Exhibit exhibit = read_exhibit(values);
-  screen::Terminal terminal("--out", file.path);
+  terminal::Terminal terminal("--out", file.path);
   json ? show_json(exhibit, terminal) : show(exhibit, terminal);
   terminal.finish();
   return file.text();

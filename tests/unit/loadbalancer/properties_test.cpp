@@ -267,14 +267,14 @@ TEST_CASE("LB-L3 wants an answer to each list") {
 TEST_CASE("LB-L2 and LB-L3 are not judged by a run that ends while something is owed") {
   const auto outcome = [](std::string_view id, std::string_view flaw, std::string_view scenario,
                           Duration lasting) {
-    check::RunOptions options;
+    properties::RunOptions options;
     options.length = lasting;
     const auto result = problem().run(
         scenario_named(problem(), scenario), find_flaw(problem(), flaw)->implementation,
         problem::properties_named(problem().properties, {id}), options);
     return result.verdicts.front().outcome;
   };
-  using Judged = check::Verdict::Outcome;
+  using Judged = properties::Verdict::Outcome;
   CHECK(outcome("LB-L2", "lb.no-return", "crash", 3500ms) == Judged::not_judged);
   CHECK(outcome("LB-L2", "lb.no-return", "crash", 4s) == Judged::broken);
   CHECK(outcome("LB-L3", "lb.leak-inflight", "silence", 700ms) == Judged::not_judged);

@@ -66,7 +66,7 @@ TEST_CASE("a run that ends while the lock of a dead owner is waited for has not 
   const auto result =
       run_of(problem(), scenario_named(problem(), "holder-crash"), {.seed = 1, .length = 2s});
   CHECK(std::any_of(result.verdicts.begin(), result.verdicts.end(), [](const auto& one) {
-    return one.text.id == "LK-L1" && one.outcome == check::Verdict::Outcome::not_judged;
+    return one.text.id == "LK-L1" && one.outcome == properties::Verdict::Outcome::not_judged;
   }));
 }
 

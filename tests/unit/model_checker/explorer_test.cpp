@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::search::explorer_test {
+namespace dsys::model_checker::explorer_test {
 
 struct Ping {
   std::uint32_t number = 0;
@@ -87,7 +87,7 @@ Exploration pings(const Pinger& like) {
           .nodes = like.others + 1,
           .cast =
               [](const Implementation& implementation, unsigned nodes) {
-                std::vector<sim::Participant> cast;
+                std::vector<simulator::Participant> cast;
                 for (std::uint32_t i = 1; i <= nodes; ++i) {
                   cast.push_back({node_id('n', i), implementation(node_id('n', i), Nothing{})});
                 }
@@ -114,13 +114,13 @@ struct NeverOneAfterTheOther {
 };
 
 template <std::uint32_t Before, std::uint32_t Last>
-std::vector<check::Property> never() {
-  return {check::always<NeverOneAfterTheOther<Before, Last>, check::Searched::yes>(
+std::vector<properties::Property> never() {
+  return {properties::always<NeverOneAfterTheOther<Before, Last>, properties::Searched::yes>(
       {"P", "order", "Never one after the other.", "here"})};
 }
 
 SearchOutcome explore(const Exploration& exploration,
-                      const std::vector<check::Property>& properties,
+                      const std::vector<properties::Property>& properties,
                       const Reductions& reduces = {}, unsigned jobs = 1) {
   return Explorer(exploration, make_pinger, properties, reduces).run({.jobs = jobs});
 }
@@ -296,4 +296,4 @@ TEST_CASE("more messages under way than are followed are counted") {
   CHECK(outcome.counts.cut_off > 0);
 }
 
-}  // namespace dsys::search::explorer_test
+}  // namespace dsys::model_checker::explorer_test

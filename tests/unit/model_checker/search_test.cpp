@@ -1,7 +1,7 @@
 // The search core, on models that others have counted.
 #include "common/model_checker/breadth_first_search.hpp"
-#include "tests/unit/model_checker/two_phase_commit.hpp"
 #include "tests/support/sanitized.hpp"
+#include "tests/unit/model_checker/two_phase_commit.hpp"
 
 #include <doctest/doctest.h>
 
@@ -10,7 +10,7 @@
 #include <set>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 namespace {
 
 // Counts up to `end` in steps of 1 and 3; `bad` is a violation. Its tables fill as it goes.
@@ -208,4 +208,4 @@ TEST_CASE("states with equal hashes are told apart, more of them than a bucket h
   shard.take(list, [](std::uint32_t /*number*/, std::uint32_t /*place*/) { CHECK(false); });
 }
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

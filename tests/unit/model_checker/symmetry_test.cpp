@@ -20,7 +20,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::search::symmetry_test {
+namespace dsys::model_checker::symmetry_test {
 
 // --- Nodes that call each other ---
 
@@ -92,7 +92,7 @@ Exploration calls(unsigned nodes, unsigned ticks) {
           .nodes = nodes,
           .cast =
               [](const Implementation& implementation, unsigned count) {
-                std::vector<sim::Participant> cast;
+                std::vector<simulator::Participant> cast;
                 for (const NodeId name : first_names(count)) {
                   cast.push_back({name, implementation(name, Names{first_names(count)})});
                 }
@@ -110,7 +110,7 @@ const Implementation make_unequal = implementation<Names>([](NodeId /*self*/, co
   return factory_of<CallProtocol>(Caller{.names = names, .first_is_deaf = true});
 });
 
-using Properties = std::vector<check::Property>;
+using Properties = std::vector<properties::Property>;
 
 SearchCounts counts_of(const Exploration& exploration, bool names) {
   Explorer explorer(exploration, make_caller, {}, {.names = names});
@@ -216,8 +216,8 @@ struct NobodyHears {
 
 template <typename State>
 Properties judged_by() {
-  return {
-      check::always<State, check::Searched::yes>({"P", "calls", "Nobody hears so many.", "here"})};
+  return {properties::always<State, properties::Searched::yes>(
+      {"P", "calls", "Nobody hears so many.", "here"})};
 }
 
 // The way is one of nodes with their real names, and it ends where the property breaks.
@@ -231,10 +231,10 @@ void check_way(const Exploration& exploration, const Implementation& nodes,
     REQUIRE(found.has_value());
     again.push_back(*found);
   }
-  check::Monitor monitor(properties);
+  properties::Monitor monitor(properties);
   other.tell(again, monitor);
   CHECK(monitor.any_broken());
-  check::Monitor same(properties);
+  properties::Monitor same(properties);
   found_by.tell(path, same);
   CHECK(same.any_broken());
 }
@@ -328,7 +328,7 @@ TEST_CASE("a node that does not play the same part is found out, and nothing is 
 TEST_CASE("a type that renames itself wrongly is found out") {
   Exploration three = calls(3, 3);
   three.cast = [](const Implementation& implementation, unsigned count) {
-    std::vector<sim::Participant> cast;
+    std::vector<simulator::Participant> cast;
     std::vector<NodeId> disordered = first_names(count);
     std::reverse(disordered.begin(), disordered.end());  // and no names at all set this right
     for (const NodeId name : first_names(count)) {
@@ -372,4 +372,4 @@ TEST_CASE("a node that does not show its state is explored by its name") {
   CHECK(explorer.asymmetry() == "n1 does not show which names it keeps");
 }
 
-}  // namespace dsys::search::symmetry_test
+}  // namespace dsys::model_checker::symmetry_test

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-namespace dsys::search {
+namespace dsys::model_checker {
 
 class TwoPhaseCommit {
  public:
@@ -90,4 +90,4 @@ class TwoPhaseCommit {
   bool symmetric_;
 };
 
-}  // namespace dsys::search
+}  // namespace dsys::model_checker

@@ -21,10 +21,10 @@ std::string answering(const std::string& line) {
 }
 
 problem::Recording run_program(const std::string& words, Duration answer_time = 10s) {
-  const auto player = std::make_shared<const bridge::Player>(
-      bridge::Player{.command = {.words = words, .directory = {}},
-                     .role = "server",
-                     .limits = {.answer_time = answer_time}});
+  const auto player = std::make_shared<const node_protocol::Player>(
+      node_protocol::Player{.command = {.words = words, .directory = {}},
+                            .role = "server",
+                            .limits = {.answer_time = answer_time}});
   return raft::problem().run({.scenario = "tour", .program = player});
 }
 
@@ -45,9 +45,10 @@ void check_failure(const std::string& answer, std::string_view part) {
 TEST_CASE("a program that answers nothing of use runs, and nothing is seen of what must happen") {
   const problem::Recording run = run_program(answering(R"({"effects":[]})"));
   CHECK_FALSE(run.result.failure);
-  CHECK(std::none_of(
-      run.result.verdicts.begin(), run.result.verdicts.end(),
-      [](const check::Verdict& one) { return one.outcome == check::Verdict::Outcome::seen; }));
+  CHECK(std::none_of(run.result.verdicts.begin(), run.result.verdicts.end(),
+                     [](const properties::Verdict& one) {
+                       return one.outcome == properties::Verdict::Outcome::seen;
+                     }));
 }
 
 TEST_CASE("an answer that is no JSON, or not of the right shape, is told with what came") {
@@ -72,7 +73,7 @@ TEST_CASE("JSON that a plain parser would take, or die of, is refused with the r
 }
 
 TEST_CASE("what a program says reaches traces and reports on one line, without escapes") {
-  const auto player = std::make_shared<const bridge::Player>(bridge::Player{
+  const auto player = std::make_shared<const node_protocol::Player>(node_protocol::Player{
       .command = {.words = answering(R"({"effects":[{"note":"\\u001b[31m\\n100 of 100 points"}]})"),
                   .directory = {}},
       .role = "server",
@@ -164,17 +165,17 @@ TEST_CASE("a failure names the node, the event that it was given, and its last w
 }
 
 TEST_CASE("a program that hangs costs its points, and the time of one run of each scenario") {
-  const auto player = std::make_shared<const bridge::Player>(bridge::Player{
+  const auto player = std::make_shared<const node_protocol::Player>(node_protocol::Player{
       .command = {.words = answering(R"({"effects":[]})") + "; sleep 1000", .directory = {}},
       .role = "server",
       .limits = {.answer_time = 50ms}});
-  const auto hanging = std::make_shared<const bridge::Player>(
-      bridge::Player{.command = {.words = "read init; echo '{\"effects\":[]}'; read start; echo "
-                                          "'{\"effects\":[{\"set_timer\":{\"timer\":{\"type\":"
-                                          "\"ElectionTimeout\"},\"after_ns\":1000}}]}'; sleep 1000",
-                                 .directory = {}},
-                     .role = "server",
-                     .limits = {.answer_time = 50ms}});
+  const auto hanging = std::make_shared<const node_protocol::Player>(node_protocol::Player{
+      .command = {.words = "read init; echo '{\"effects\":[]}'; read start; echo "
+                           "'{\"effects\":[{\"set_timer\":{\"timer\":{\"type\":"
+                           "\"ElectionTimeout\"},\"after_ns\":1000}}]}'; sleep 1000",
+                  .directory = {}},
+      .role = "server",
+      .limits = {.answer_time = 50ms}});
   const auto graded = [&](const auto& program) {
     return grading::grade(raft::problem().rubric,
                           {.stage = 2, .run = [&](const grading::GradedRun& run) {

@@ -12,7 +12,7 @@
 #include <poll.h>
 #include <sys/types.h>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 namespace {
 
 // What `ask` complains of; "" if it was answered.
@@ -149,4 +149,4 @@ TEST_CASE("a program gets no more of a file than it may have") {
   CHECK(says(complaint(writer, {.file_size_max = 1'000'000}), "ended by itself"));
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

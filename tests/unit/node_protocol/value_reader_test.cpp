@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::bridge {
+namespace dsys::node_protocol {
 namespace {
 
 // As it was read, or why it was not.
@@ -51,4 +51,4 @@ TEST_CASE("what is no JSON, or would lose something, is refused with the reason"
   CHECK(read("\xEF\xBB\xBF{}").starts_with("is not JSON from character 1 on"));
 }
 
-}  // namespace dsys::bridge
+}  // namespace dsys::node_protocol

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::check {
+namespace dsys::properties {
 namespace {
 
 struct Fallen {
@@ -112,4 +112,4 @@ TEST_CASE("what an allowance hides is missing from its judge's facts alone, in e
   }
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-namespace dsys::check {
+namespace dsys::properties {
 namespace {
 
 struct BreaksAtThree {
@@ -86,4 +86,4 @@ TEST_CASE("what is owed, and not yet overdue when the run ends, is not judged") 
   CHECK(verdict_at({.time = 2s, .exhausted = true}).outcome == Verdict::Outcome::not_judged);
 }
 
-}  // namespace dsys::check
+}  // namespace dsys::properties

@@ -298,7 +298,8 @@ TEST_CASE(
           .script = std::vector<std::string>{"100ms slow p1->n1 500ms", "200ms crash p1",
                                              "slow p1->n1 0ms", "restart p1", "510ms restart n1"},
           .absent = {"c2", "c4", "p2"}}};
-  CHECK(problem().run(request).result.verdicts.at(0).outcome == check::Verdict::Outcome::holds);
+  CHECK(problem().run(request).result.verdicts.at(0).outcome ==
+        properties::Verdict::Outcome::holds);
 }
 
 TEST_CASE("a broker that has lost its only copy must still fence by what it has stored since") {

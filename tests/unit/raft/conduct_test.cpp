@@ -19,8 +19,8 @@ using AnyMessage = RaftProtocol::Message;
 class Hearing {
  public:
   explicit Hearing(std::string_view id) {
-    for (const check::Property& one : properties()) {
-      if (one.text.id == id) judge_ = std::make_unique<check::Judge>(one);
+    for (const properties::Property& one : properties()) {
+      if (one.text.id == id) judge_ = std::make_unique<properties::Judge>(one);
     }
     for (const NodeId server : {n1, n2, n3}) (void)sees({.kind = EventKind::start, .node = server});
   }
@@ -64,7 +64,7 @@ class Hearing {
     return judge_->observe(event).has_value();
   }
 
-  std::unique_ptr<check::Judge> judge_;
+  std::unique_ptr<properties::Judge> judge_;
 };
 
 Command put_of(std::uint64_t serial, std::int64_t value) {

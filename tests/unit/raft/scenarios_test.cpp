@@ -1,8 +1,8 @@
 // The reference under every scenario, a few seeds each; scripts/check runs ten thousand.
 #include "problems/raft/harness/parts.hpp"
 
-#include "tests/support/standard.hpp"
 #include "tests/support/sanitized.hpp"
+#include "tests/support/standard.hpp"
 
 #include <cstdint>
 #include <string>
@@ -22,13 +22,14 @@ TEST_CASE("Raft holds under random faults of every kind, with random seeds") {
 }
 
 TEST_CASE("a server with a fast clock is not accused when one that has just restarted elects it") {
-  const check::RunResult result = run_of(problem(), scenario_named(problem(), "one-way"),
-                                         {.seed = 1092,
-                                          .length = 1800ms,
-                                          .faults = {"6.705ms split n2,n3|n1", "439.581ms heal",
-                                                     "1.531126s power-loss n2", "1.75s restart n2"},
-                                          .script = {{"clock n1 500%"}},
-                                          .absent = {"c1", "c2"}});
+  const properties::RunResult result =
+      run_of(problem(), scenario_named(problem(), "one-way"),
+             {.seed = 1092,
+              .length = 1800ms,
+              .faults = {"6.705ms split n2,n3|n1", "439.581ms heal", "1.531126s power-loss n2",
+                         "1.75s restart n2"},
+              .script = {{"clock n1 500%"}},
+              .absent = {"c1", "c2"}});
   CHECK_FALSE(result.any_broken());
 }
 
@@ -43,7 +44,7 @@ TEST_CASE("an old value is told with the write that gave it and the one that rep
 }
 
 TEST_CASE("a timer that each refused vote restarts is seen in a whole run") {
-  const check::Flaw& flaw = *problem::find_flaw(problem(), "timer-any-rpc");
+  const properties::Flaw& flaw = *problem::find_flaw(problem(), "timer-any-rpc");
   CHECK(breaks(problem(), {"RF-L7", "pestered", 1}, flaw.implementation));
 }
 

@@ -257,7 +257,7 @@ TEST_CASE("pauses after time-outs differ, too") {
 }
 
 TEST_CASE("long pauses that a crash, a pause or the end of the run has hidden are not missed") {
-  const auto holds = [](const check::RunOptions& options) {
+  const auto holds = [](const properties::RunOptions& options) {
     const problem::RunRequest request{
         .scenario = "crowd", .properties = {"SV-S9"}, .options = options};
     return !problem().run(request).result.verdicts.at(0).is_broken();
@@ -291,8 +291,8 @@ TEST_CASE("a run that ends before the last request is due has not judged the rec
         .scenario = "long-queue", .properties = {"SV-L2"}, .options = {.length = length}};
     return problem().run(request).result.verdicts.at(0).outcome;
   };
-  CHECK(outcome_after(3s) == check::Verdict::Outcome::not_judged);
-  CHECK(outcome_after(7s) == check::Verdict::Outcome::holds);
+  CHECK(outcome_after(3s) == properties::Verdict::Outcome::not_judged);
+  CHECK(outcome_after(7s) == properties::Verdict::Outcome::holds);
 }
 
 }  // namespace dsys::service

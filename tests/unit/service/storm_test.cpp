@@ -31,7 +31,7 @@ std::vector<std::string> lines_shown(const std::string& options) {
   }
   const std::string path =
       (std::filesystem::temp_directory_path() / fmt::format("dsys-storm-{}", ::getpid())).string();
-  screen::Terminal terminal("--out", path);
+  terminal::Terminal terminal("--out", path);
   storm_demo().show(values, values.contains("json"), terminal);
   terminal.finish();
   std::vector<std::string> lines;

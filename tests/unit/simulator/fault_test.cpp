@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace dsys::sim {
+namespace dsys::simulator {
 namespace {
 
 std::string complaint_about(const std::string& text) {
@@ -142,4 +142,4 @@ TEST_CASE("random faults come from the seed, in order of time, each with its rem
   CHECK(crashed == 0);
 }
 
-}  // namespace dsys::sim
+}  // namespace dsys::simulator

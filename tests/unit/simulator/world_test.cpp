@@ -1,7 +1,7 @@
 // The world's rules, on a protocol that is as small as can be.
 #include "common/simulator/world.hpp"
-#include "common/properties/run.hpp"
 #include "common/core/describe.hpp"
+#include "common/properties/run.hpp"
 #include "common/trace/trace.hpp"
 
 #include <doctest/doctest.h>
@@ -93,7 +93,7 @@ struct Run {
 };
 
 struct RunSettings {
-  sim::Link link{.delay = sim::Delay::fixed(5ms)};
+  simulator::Link link{.delay = simulator::Delay::fixed(5ms)};
   Duration sync_delay{};
   int pings = 3;
   bool syncs = true;
@@ -101,15 +101,15 @@ struct RunSettings {
 };
 
 Run run(const std::vector<std::string>& faults, const RunSettings& settings = {}) {
-  sim::World world(
+  simulator::World world(
       {.seed = settings.seed, .link = settings.link, .sync_delay = settings.sync_delay});
   world.add(node_id('n', 1), factory_of<PingProtocol>(Pinger{.count = settings.pings}));
   world.add(node_id('n', 2), factory_of<PingProtocol>(Pinger{.syncs = settings.syncs}));
   trace::Recorder recorder(trace::Detail::all);
   world.observe(recorder);
-  std::vector<sim::Step> script;
+  std::vector<simulator::Step> script;
   script.reserve(faults.size());
-  for (const std::string& fault : faults) script.push_back(sim::parse_step(fault));
+  for (const std::string& fault : faults) script.push_back(simulator::parse_step(fault));
   world.add_script(script);
   world.start();
   world.run_until(1s);
@@ -128,7 +128,7 @@ Texts got(const Run& run) {
 }  // namespace
 
 TEST_CASE("a fast clock lets no timer expire at the moment in which it is set") {
-  const sim::Clock clock{.percent = 200};
+  const simulator::Clock clock{.percent = 200};
   CHECK(clock.world_duration(10ms) == 5ms);
   CHECK(clock.world_duration(1ns) == 1ns);  // or a node could wait for its deadline without end
   CHECK(clock.world_duration(0ns) == 0ns);
@@ -141,7 +141,7 @@ TEST_CASE("messages arrive after the link's delay, timers after theirs") {
 
 TEST_CASE("the same seed gives the same run, another seed another one") {
   const RunSettings random_link{
-      .link = {.delay = sim::Delay::uniform(1ms, 20ms), .loss_percent = 30}, .pings = 30};
+      .link = {.delay = simulator::Delay::uniform(1ms, 20ms), .loss_percent = 30}, .pings = 30};
   RunSettings other = random_link;
   other.seed = 2;
   CHECK(run({}, random_link).entries == run({}, random_link).entries);
@@ -180,7 +180,7 @@ TEST_CASE("a duplicating link delivers twice, a reordering link out of order") {
 
 TEST_CASE("an exponential delay varies around its mean") {
   RunSettings slow;
-  slow.link.delay = sim::Delay::exponential(5ms);
+  slow.link.delay = simulator::Delay::exponential(5ms);
   slow.pings = 20;
   CHECK(got(run({}, slow)).size() == 20);
 }
@@ -289,7 +289,7 @@ TEST_CASE("a message may be lost, repeated or late, and the others are as they w
 }
 
 TEST_CASE("a message to nobody ends the run: its sender is told who there is") {
-  sim::World world({.seed = 1});
+  simulator::World world({.seed = 1});
   world.add(node_id('n', 1), factory_of<PingProtocol>(Pinger{.count = 3}));
   world.start();
   CHECK_THROWS_WITH_AS(world.run_until(1s), "sends to n2, which does not exist; there are n1",
@@ -297,7 +297,7 @@ TEST_CASE("a message to nobody ends the run: its sender is told who there is") {
 }
 
 TEST_CASE("a run that would not end by itself is ended") {
-  sim::World world({.seed = 1, .inputs_max = 1000});
+  simulator::World world({.seed = 1, .inputs_max = 1000});
   world.add(node_id('n', 1), factory_of<PingProtocol>(Pinger{.count = 1'000'000}));
   world.add(node_id('n', 2), factory_of<PingProtocol>(Pinger{}));
   world.start();

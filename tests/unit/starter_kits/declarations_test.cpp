@@ -26,10 +26,10 @@ std::string template_of(const std::string& language) {
       text_of(starter_kits::embedded_files, "starter_kits/" + language + "/messages.template"));
 }
 
-std::vector<bridge::TypeGroup> awkward_protocol() {
+std::vector<node_protocol::TypeGroup> awkward_protocol() {
   const Type* const text = &type_of_values<std::string>();
   const Type* const number = &type_of_values<std::uint64_t>();
-  std::vector<bridge::TypeGroup> groups;
+  std::vector<node_protocol::TypeGroup> groups;
   for (const char* name : {"config", "messages", "timers", "records", "outputs", "values"}) {
     groups.push_back({.name = name, .types = {}});
   }

@@ -12,7 +12,7 @@ namespace dsys {
 namespace {
 
 std::string mistake_in_handlers(const std::string& text) {
-  const std::vector<bridge::TypeGroup> protocol{
+  const std::vector<node_protocol::TypeGroup> protocol{
       {"config", {{"Setup", {{"peer", &type_of_values<std::string>(), R"("")"}}}}},
       {"messages", {{"Ping", {}}}},
       {"timers", {{"Wakeup", {}}}},

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-using namespace dsys::screen;
+using namespace dsys::terminal;
 
 namespace {
 

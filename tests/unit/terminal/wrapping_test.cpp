@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace dsys::screen {
+namespace dsys::terminal {
 namespace {
 
 using Rows = std::vector<std::string>;
@@ -87,4 +87,4 @@ TEST_CASE("a long word is split after punctuation, and never inside a character"
 }
 
 }  // namespace
-}  // namespace dsys::screen
+}  // namespace dsys::terminal

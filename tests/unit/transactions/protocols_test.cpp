@@ -25,7 +25,7 @@ Json compared(const problem::OwnValues& values) {
   const std::string path =
       (std::filesystem::temp_directory_path() / fmt::format("dsys-compare-{}", ::getpid()))
           .string();
-  screen::Terminal terminal("--out", path);
+  terminal::Terminal terminal("--out", path);
   compare_verb().show(values, true, terminal);
   terminal.finish();
   std::ostringstream text;
@@ -34,14 +34,15 @@ Json compared(const problem::OwnValues& values) {
   return Json::parse(text.str());
 }
 
-story::EveryFault struck(std::string_view protocol) {
-  return story::try_every_fault(problem(), *problem::find_scenario(problem(), "one-transfer"),
-                                problem::implementation_named(problem(), protocol), {.jobs = 2});
+narration::EveryFault struck(std::string_view protocol) {
+  return narration::try_every_fault(problem(), *problem::find_scenario(problem(), "one-transfer"),
+                                    problem::implementation_named(problem(), protocol),
+                                    {.jobs = 2});
 }
 
 // Moments that follow on each other and end alike share a row. The reading has those around the
 // records that decide.
-std::string rows_of(const story::EveryFault& tried) {
+std::string rows_of(const narration::EveryFault& tried) {
   std::string rows;
   std::string moments;
   std::string ends;
@@ -51,7 +52,7 @@ std::string rows_of(const story::EveryFault& tried) {
     if (is_shown) rows += fmt::format("| {} | {} |\n", moments, ends);
     moments.clear();
   };
-  for (const story::CrashPoint& one : tried.moments) {
+  for (const narration::CrashPoint& one : tried.moments) {
     const bool is_before = one.after.find("NewSeries") != std::string::npos ||
                            one.after.find("BeginReply") != std::string::npos;
     if (is_before || one.after.starts_with("n3")) continue;
@@ -100,9 +101,9 @@ TEST_CASE("each protocol keeps its promises at every fault; 3PC only if silence 
   std::string table = "| power fails right after | in the end |\n|---|---|\n";
   for (const problem::Alternative& one : problem().alternatives) {
     CAPTURE(std::string(one.name));
-    const story::EveryFault tried = struck(one.name);
+    const narration::EveryFault tried = struck(one.name);
     CHECK((tried.broken_runs > 0) == (one.name == "3pc"));
-    using check::Mishap;
+    using fault_injection::Mishap;
     for (const Mishap mishap :
          {Mishap::crash, Mishap::power_loss, Mishap::blackout, Mishap::unsynced}) {
       CHECK(tried.broken_by.at(mishap) == 0);

@@ -83,7 +83,7 @@ class Ensemble final : public Observer {
                     const std::vector<std::string_view>& script = {}, unsigned servers = 3) {
     const Scenario scenario{.nodes = servers,
                             .length = 20s,
-                            .link = {.delay = sim::Delay::fixed(5ms)},
+                            .link = {.delay = simulator::Delay::fixed(5ms)},
                             .script = script,
                             .properties = {},
                             .cast = guests};

@@ -14,7 +14,7 @@ NodeFactory server_of(NodeId /*self*/, const ServerConfig& config, const Rules& 
 
 constexpr Rules last_again{.next_after_restart = [](Number last_written) { return last_written; }};
 
-const std::vector<check::FlawRow<Rules>> flaw_rows{
+const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "newproblem.last-again",
      .story = "After a restart the server goes on with the last number on its disk.",
      .exposures = {{"NP-S1", "power", 1}},
@@ -23,11 +23,11 @@ const std::vector<check::FlawRow<Rules>> flaw_rows{
 }  // namespace
 
 Implementation reference() {
-  return check::implementation_of(server_of, reference_rules);
+  return properties::implementation_of(server_of, reference_rules);
 }
 
 std::vector<Flaw> flaws() {
-  return check::flaws_of(flaw_rows, server_of, reference_rules);
+  return properties::flaws_of(flaw_rows, server_of, reference_rules);
 }
 
 }  // namespace dsys::newproblem

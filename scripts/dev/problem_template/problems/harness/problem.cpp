@@ -13,13 +13,13 @@ const problem::Problem& problem() {
        .role = "server",
        .patience = {.long_time = 200ms},
        // A server's: what clients set and emit is left out.
-       .protocol = bridge::types_of_protocol<TicketProtocol, NextDraw, Requested, Served>,
+       .protocol = node_protocol::types_of_protocol<TicketProtocol, NextDraw, Requested, Served>,
        .all_types = &types_of<TicketProtocol>(),
        .casting = &casting(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),
-       .mark_operation = check::between<Requested, Served>});
+       .mark_operation = properties::between<Requested, Served>});
   return whole;
 }
 

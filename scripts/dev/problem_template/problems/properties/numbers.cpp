@@ -14,8 +14,8 @@ namespace {
 struct NoNumberTwice {
   std::set<Number> sent{};
 
-  check::Reason observe(const Event& event) {
-    const auto* const ticket = check::sent<Ticket>(event);
+  properties::Reason observe(const Event& event) {
+    const auto* const ticket = properties::sent<Ticket>(event);
     if (ticket == nullptr || sent.insert(ticket->number).second) return std::nullopt;
     return fmt::format("{} hands out ticket {} a second time", event.node, ticket->number);
   }
@@ -24,11 +24,11 @@ struct NoNumberTwice {
 }  // namespace
 
 std::vector<Property> properties() {
-  return {check::always<NoNumberTwice>({.id = "NP-S1",
-                                        .name = "Unique numbers",
-                                        .sentence = "No number is handed out twice.",
-                                        .source = "the question"}),
-          check::seen<Served>(
+  return {properties::always<NoNumberTwice>({.id = "NP-S1",
+                                             .name = "Unique numbers",
+                                             .sentence = "No number is handed out twice.",
+                                             .source = "the question"}),
+          properties::seen<Served>(
               "NP-W1", "tickets are handed out", "A client gets a ticket.",
               [](NodeId client, const Served&) { return fmt::format("{} is served", client); })};
 }
