@@ -33,9 +33,9 @@ void read_option(std::string_view option, std::string_view word, Plan& plan) {
   } else if (option == "--work") {
     plan.work = read_time(option, word);
   } else if (option == "--attempts") {
-    plan.attempts = static_cast<unsigned>(parse_whole(option, word, 1, attempts_max));
+    plan.attempts = static_cast<unsigned>(parse_integer(option, word, 1, attempts_max));
   } else if (option == "--failures") {
-    plan.failures = static_cast<unsigned>(parse_whole(option, word, 0, attempts_max));
+    plan.failures = static_cast<unsigned>(parse_integer(option, word, 0, attempts_max));
   } else {
     throw UsageError(fmt::format("{}: no such option; `dsys service grpc --help` lists them",
                                  in_quotes(option)));

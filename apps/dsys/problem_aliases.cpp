@@ -45,7 +45,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 9> subjects{
      {"service", " rpc grpc consul discovery retry circuitbreaker ratelimiter microservices "}}};
 
 const KnownAs* known_as(std::string_view word) {
-  const std::string small = in_small_letters(word);
+  const std::string small = to_lower(word);
   const auto* const found = std::find_if(other_names.begin(), other_names.end(),
                                          [&](const KnownAs& one) { return one.word == small; });
   return found == other_names.end() ? nullptr : found;

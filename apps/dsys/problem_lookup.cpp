@@ -20,7 +20,7 @@ namespace dsys::cli {
 
 const PlannedProblem* find_problem(std::span<const PlannedProblem> problems,
                                    std::string_view word) {
-  const std::string small = in_small_letters(word);
+  const std::string small = to_lower(word);
   const auto found = std::find_if(problems.begin(), problems.end(), [&](const PlannedProblem& one) {
     return one.name == small || (!one.alias.empty() && one.alias == small);
   });

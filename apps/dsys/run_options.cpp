@@ -30,7 +30,7 @@ unsigned cores() {
 }
 
 unsigned jobs_of(const std::string& word) {
-  const auto jobs = static_cast<unsigned>(parse_whole("--jobs", word, 1, 256));
+  const auto jobs = static_cast<unsigned>(parse_integer("--jobs", word, 1, 256));
   return std::min(jobs, node_protocol::runs_at_once_max());
 }
 
@@ -51,9 +51,9 @@ void RunWords::add_to(OptionParser& parser, bool with_seed) {
 
 properties::RunOptions RunWords::options() const {
   properties::RunOptions run;
-  run.seed = parse_whole("--seed", seed, 0, seed_max);
+  run.seed = parse_integer("--seed", seed, 0, seed_max);
   if (!nodes.empty()) {
-    run.nodes = static_cast<unsigned>(parse_whole("--nodes", nodes, 1, 1000));
+    run.nodes = static_cast<unsigned>(parse_integer("--nodes", nodes, 1, 1000));
   }
   if (!length.empty()) run.length = run_length();
   constexpr std::size_t steps_max = 1000;

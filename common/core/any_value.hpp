@@ -101,7 +101,7 @@ class HeldValue final : public AnyValue {
 };
 
 // The types that something may have, for whoever knows them only when the program runs.
-struct Family {
+struct TypeList {
   std::span<const Type* const> types;
   AnyValue* (*make)(std::size_t place) = nullptr;
 };

@@ -36,10 +36,10 @@ class Handled {
 
   // False: the value is none of the named.
   template <typename Node, typename... All, typename... Before>
-  static bool give([[maybe_unused]] Node& node, [[maybe_unused]] const OneOf<All...>& value,
-                   [[maybe_unused]] Before&... before) {
+  static bool dispatch([[maybe_unused]] Node& node, [[maybe_unused]] const OneOf<All...>& value,
+                       [[maybe_unused]] Before&... before) {
     static_assert((is_checked<Node, All, Before...>() && ...));
-    return (give_if(node, value.template as<Named>(), before...) || ...);
+    return (dispatch_if(node, value.template as<Named>(), before...) || ...);
   }
 
  private:
@@ -56,7 +56,7 @@ class Handled {
   }
 
   template <typename Node, typename One, typename... Before>
-  static bool give_if(Node& node, const One* one, Before&... before) {
+  static bool dispatch_if(Node& node, const One* one, Before&... before) {
     if (one == nullptr) return false;
     node.handle(before..., *one);
     return true;
@@ -64,33 +64,33 @@ class Handled {
 };
 
 template <typename Node, typename Context, typename Message>
-void give(Node& node, Context& context, NodeId from, const Message& message) {
-  Node::Messages::give(node, message, context, from);
+void dispatch(Node& node, Context& context, NodeId from, const Message& message) {
+  Node::Messages::dispatch(node, message, context, from);
 }
 
 template <typename Node, typename Context, typename Timer>
-void give(Node& node, Context& context, const Timer& timer) {
-  const bool is_named = Node::Timers::give(node, timer, context);
+void dispatch(Node& node, Context& context, const Timer& timer) {
+  const bool is_named = Node::Timers::dispatch(node, timer, context);
   if (!is_named) invariant_broken("it names each timer that it sets");
 }
 
 // For whoever runs a node. One that has something to do before any handler, such as a look at the
 // clock, does that in an `on_message` or `on_timer` of its own, which then calls `give`.
 template <typename Node, typename Context, typename Message>
-void wake(Node& node, Context& context, NodeId from, const Message& message) {
+void dispatch_input(Node& node, Context& context, NodeId from, const Message& message) {
   if constexpr (requires { &Node::on_message; }) {
     node.on_message(context, from, message);
   } else {
-    give(node, context, from, message);
+    dispatch(node, context, from, message);
   }
 }
 
 template <typename Node, typename Context, typename Timer>
-void wake(Node& node, Context& context, const Timer& timer) {
+void dispatch_input(Node& node, Context& context, const Timer& timer) {
   if constexpr (requires { &Node::on_timer; }) {
     node.on_timer(context, timer);
   } else {
-    give(node, context, timer);
+    dispatch(node, context, timer);
   }
 }
 

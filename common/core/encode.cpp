@@ -8,8 +8,8 @@ struct EncodedList {
   const Type* element = nullptr;
 };
 
-void encode_element(void* seat, const void* element) {
-  const auto& list = *static_cast<EncodedList*>(seat);
+void encode_element(void* closure, const void* element) {
+  const auto& list = *static_cast<EncodedList*>(closure);
   encode(list.out, Value{list.element, element});
 }
 

@@ -5,8 +5,8 @@
 #include "common/core/any_value.hpp"
 #include "common/core/assert.hpp"
 #include "common/core/context.hpp"
-#include "common/core/encode.hpp"
 #include "common/core/dispatch.hpp"
+#include "common/core/encode.hpp"
 #include "common/core/inspect.hpp"
 #include "common/core/rename.hpp"
 
@@ -128,11 +128,12 @@ class ValueNode final : public Node {
   }
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override {
     Context<P> own(context);
-    guarded(context.self(), [&] { wake(value_, own, from, typename P::Message(message)); });
+    guarded(context.self(),
+            [&] { dispatch_input(value_, own, from, typename P::Message(message)); });
   }
   void on_timer(AnyContext& context, const SharedValue& timer) override {
     Context<P> own(context);
-    guarded(context.self(), [&] { wake(value_, own, typename P::Timer(timer)); });
+    guarded(context.self(), [&] { dispatch_input(value_, own, typename P::Timer(timer)); });
   }
   std::unique_ptr<Node> clone() const override { return std::make_unique<ValueNode>(value_); }
   void encode_to(std::string& out) const override { encode(out, value_); }
@@ -180,64 +181,65 @@ struct Input {
 
 // Drops, delays, changes or reorders the effects of one handler: one of the two ways to make a
 // flawed node out of a correct one (the other is a swapped rule).
-using Bend = void (*)(const Input& input, Effects& effects);
+using EffectMutator = void (*)(const Input& input, Effects& effects);
 
 // The node behind a crooked context.
-NodeFactory bent(NodeFactory straight, Bend bend);
+NodeFactory with_mutator(NodeFactory original, EffectMutator mutator);
 
 // A node behind a detour, which takes its messages apart on the way. A detour is a value with
 //   bool arrives(Context<P>&, NodeId from, Message&)   may change what arrives; false: keeps it
-//   void leaves(Effects&)                              may change what the node asks for
-template <Protocol P, typename Detour>
-class DetourNode final : public Node {
+//   void on_effects(Effects&)                              may change what the node asks for
+template <Protocol P, typename Interceptor>
+class InterceptedNode final : public Node {
  public:
-  DetourNode(std::unique_ptr<Node> node, Detour detour)
-      : node_(std::move(node)), detour_(std::move(detour)) {}
+  InterceptedNode(std::unique_ptr<Node> node, Interceptor interceptor)
+      : node_(std::move(node)), interceptor_(std::move(interceptor)) {}
 
   void on_start(AnyContext& context, std::span<const SharedValue> disk) override {
     node_->on_start(context, disk);
-    detour_.leaves(context.effects());
+    interceptor_.on_effects(context.effects());
   }
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override {
     typename P::Message arrived(message);
     Context<P> own(context);
-    if (!detour_.arrives(own, from, arrived)) return;
+    if (!interceptor_.on_receive(own, from, arrived)) return;
     node_->on_message(context, from, arrived.shared());
-    detour_.leaves(context.effects());
+    interceptor_.on_effects(context.effects());
   }
   void on_timer(AnyContext& context, const SharedValue& timer) override {
     node_->on_timer(context, timer);
-    detour_.leaves(context.effects());
+    interceptor_.on_effects(context.effects());
   }
   std::unique_ptr<Node> clone() const override {
     auto node = node_->clone();
-    return node == nullptr ? nullptr : std::make_unique<DetourNode>(std::move(node), detour_);
+    return node == nullptr ? nullptr
+                           : std::make_unique<InterceptedNode>(std::move(node), interceptor_);
   }
   void encode_to(std::string& out) const override {
     node_->encode_to(out);
-    encode(out, detour_);
+    encode(out, interceptor_);
   }
   void inspect(std::vector<Inspected>& out) const override { node_->inspect(out); }
   std::unique_ptr<Node> renamed(const Renaming& names) const override {
     auto node = node_->renamed(names);
     if (node == nullptr) return nullptr;
-    return std::make_unique<DetourNode>(std::move(node), dsys::renamed(detour_, names));
+    return std::make_unique<InterceptedNode>(std::move(node), dsys::renamed(interceptor_, names));
   }
 
  private:
   std::unique_ptr<Node> node_;
-  Detour detour_;
+  Interceptor interceptor_;
 };
 
-template <Protocol P, typename Detour>
-NodeFactory behind(NodeFactory node, const Detour& detour) {
-  return [node = std::move(node), detour]() -> std::unique_ptr<Node> {
-    return std::make_unique<DetourNode<P, Detour>>(node(), detour);
+template <Protocol P, typename Interceptor>
+NodeFactory with_interceptor(NodeFactory node, const Interceptor& interceptor) {
+  return [node = std::move(node), interceptor]() -> std::unique_ptr<Node> {
+    return std::make_unique<InterceptedNode<P, Interceptor>>(node(), interceptor);
   };
 }
-template <Protocol P, typename Detour>
-NodeFactory behind(NodeFactory node) {
-  return behind<P>(std::move(node), Detour{});
+template <Protocol P, typename Interceptor>
+NodeFactory with_interceptor(NodeFactory node) {
+  return with_interceptor<P>(std::move(node), Interceptor{});
 }
 
 }  // namespace dsys

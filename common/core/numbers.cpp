@@ -8,8 +8,8 @@
 
 namespace dsys {
 
-std::uint64_t parse_whole(std::string_view argument, std::string_view text, std::uint64_t lowest,
-                          std::uint64_t highest) {
+std::uint64_t parse_integer(std::string_view argument, std::string_view text, std::uint64_t lowest,
+                            std::uint64_t highest) {
   std::uint64_t number = 0;
   const char* const end = text.data() + text.size();
   const auto [stop, error] = std::from_chars(text.data(), end, number);

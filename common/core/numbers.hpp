@@ -8,8 +8,8 @@
 namespace dsys {
 
 // A whole number in [lowest, highest], in decimal digits only.
-std::uint64_t parse_whole(std::string_view argument, std::string_view text, std::uint64_t lowest,
-                          std::uint64_t highest);
+std::uint64_t parse_integer(std::string_view argument, std::string_view text, std::uint64_t lowest,
+                            std::uint64_t highest);
 
 // A number without a sign, such as 12 or 0.5; none if the text is something else.
 std::optional<double> decimal_of(std::string_view text);

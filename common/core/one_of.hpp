@@ -78,7 +78,7 @@ class OneOf {
     return *left.value_ == *right.value_;
   }
 
-  static Family family() {
+  static TypeList type_list() {
     static const std::array<const Type*, sizeof...(T)> types{&type_of_values<T>()...};
     return {types, make};
   }

@@ -10,8 +10,8 @@ struct RenamedList {
   const Type* element = nullptr;
 };
 
-void rename_element(void* seat, const void* element) {
-  const auto& list = *static_cast<RenamedList*>(seat);
+void rename_element(void* closure, const void* element) {
+  const auto& list = *static_cast<RenamedList*>(closure);
   rename(*list.element, const_cast<void*>(element), list.names);
 }
 

@@ -129,14 +129,14 @@ std::string printable_line(std::string_view text, std::size_t size_max) {
   return out + (size < text.size() ? "..." : "");
 }
 
-std::string in_small_letters(std::string_view text) {
+std::string to_lower(std::string_view text) {
   std::string small(text);
   for (char& one : small) one = static_cast<char>(std::tolower(static_cast<unsigned char>(one)));
   return small;
 }
 
 std::string bare_letters(std::string_view text) {
-  std::string letters = in_small_letters(text);
+  std::string letters = to_lower(text);
   std::erase_if(letters, [](unsigned char one) { return std::isalnum(one) == 0; });
   return letters;
 }

@@ -24,7 +24,7 @@ constexpr bool is_digit(char letter) {
 }
 
 // A to Z become a to z.
-std::string in_small_letters(std::string_view text);
+std::string to_lower(std::string_view text);
 
 // Only its letters and digits, small: without what people leave out or add when they type a name.
 std::string bare_letters(std::string_view text);

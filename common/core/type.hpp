@@ -33,7 +33,7 @@ struct Enumerator {
 
 enum class TypeKind : std::uint8_t {
   boolean,
-  whole,
+  integer,
   text,
   node,
   duration,
@@ -44,7 +44,7 @@ enum class TypeKind : std::uint8_t {
 };
 
 // Called with the address of each element of a list; `seat` is the caller's.
-using VisitElement = void (*)(void* seat, const void* element);
+using VisitElement = void (*)(void* closure, const void* element);
 
 struct Type {
   TypeKind kind{};
@@ -59,7 +59,7 @@ struct Type {
   // elements. `add` makes one more, or the optional's, with its default, and gives its address.
   const void* (*value)(const void* optional) = nullptr;
   std::size_t (*count)(const void* list) = nullptr;
-  void (*each)(const void* list, void* seat, VisitElement visit) = nullptr;
+  void (*each)(const void* list, void* closure, VisitElement visit) = nullptr;
   void* (*add)(void* container) = nullptr;
   void (*clear)(void* container) = nullptr;
 
@@ -67,7 +67,7 @@ struct Type {
   bool (*equal)(const void* left, const void* right) = nullptr;
 
   // A value with all its defaults, for as long as the program runs.
-  const void* standard = nullptr;
+  const void* default_value = nullptr;
 };
 
 // Where the table of a type lies; it is filled by `type_of_values`.
@@ -81,11 +81,11 @@ const Type& type_of_values();
 namespace detail {
 
 template <typename T>
-void take_fields(Type& type, const T& standard) {
+void take_fields(Type& type, const T& default_value) {
   boost::mp11::mp_for_each<Members<T>>([&](auto member) {
-    using Part = std::remove_cvref_t<decltype(standard.*member.pointer)>;
-    const auto* const part = reinterpret_cast<const char*>(&(standard.*member.pointer));
-    const auto* const whole = reinterpret_cast<const char*>(&standard);
+    using Part = std::remove_cvref_t<decltype(default_value.*member.pointer)>;
+    const auto* const part = reinterpret_cast<const char*>(&(default_value.*member.pointer));
+    const auto* const whole = reinterpret_cast<const char*>(&default_value);
     type.fields.push_back(
         {member.name, &type_of_values<Part>(), static_cast<std::size_t>(part - whole)});
   });
@@ -95,8 +95,8 @@ template <typename T>
 void take_list(Type& type) {
   type.element = &type_of_values<typename T::value_type>();
   type.count = [](const void* list) { return static_cast<const T*>(list)->size(); };
-  type.each = [](const void* list, void* seat, VisitElement visit) {
-    for (const auto& element : *static_cast<const T*>(list)) visit(seat, &element);
+  type.each = [](const void* list, void* closure, VisitElement visit) {
+    for (const auto& element : *static_cast<const T*>(list)) visit(closure, &element);
   };
   type.clear = [](void* list) { static_cast<T*>(list)->clear(); };
   if constexpr (made_of<std::vector, T>) {
@@ -144,15 +144,15 @@ constexpr TypeKind kind_of() {
     return TypeKind::structure;
   } else {
     static_assert(std::is_integral_v<T>, "this type of field is no data yet");
-    return TypeKind::whole;
+    return TypeKind::integer;
   }
 }
 
 template <typename T>
-Type make_type(const T& standard) {
+Type make_type(const T& default_value) {
   constexpr TypeKind kind = kind_of<T>();
-  Type type{.kind = kind, .size = sizeof(T), .standard = &standard};
-  if constexpr (kind == TypeKind::whole) type.is_signed = std::is_signed_v<T>;
+  Type type{.kind = kind, .size = sizeof(T), .default_value = &default_value};
+  if constexpr (kind == TypeKind::integer) type.is_signed = std::is_signed_v<T>;
   if constexpr (kind == TypeKind::enumeration) take_enumerators<T>(type);
   if constexpr (kind == TypeKind::optional) take_optional<T>(type);
   if constexpr (kind == TypeKind::list) take_list<T>(type);
@@ -161,7 +161,7 @@ Type make_type(const T& standard) {
     type.equal = [](const void* left, const void* right) {
       return *static_cast<const T*>(left) == *static_cast<const T*>(right);
     };
-    take_fields(type, standard);
+    take_fields(type, default_value);
   }
   return type;
 }
@@ -170,8 +170,8 @@ Type make_type(const T& standard) {
 
 template <typename T>
 const Type& type_of_values() {
-  static const T standard{};
-  static const bool is_made = (type_table<T> = detail::make_type(standard), true);
+  static const T default_value{};
+  static const bool is_made = (type_table<T> = detail::make_type(default_value), true);
   (void)is_made;
   return type_table<T>;
 }

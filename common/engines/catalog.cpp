@@ -30,7 +30,7 @@ unsigned members_needed(const Engine& engine, std::string_view scenario) {
 
 // Nothing if the word has no number.
 std::optional<unsigned> members_named(const Engine& engine, const std::string& word) {
-  const std::string plain = in_small_letters(word);
+  const std::string plain = to_lower(word);
   const std::string name(engine.problem.engine);
   if (plain.empty() || plain == name) return std::nullopt;
   std::vector<std::string> choices;
@@ -78,7 +78,7 @@ Offer::Offer(const Engine& offered, const EngineOptions& options, std::string_vi
     problem.default_scenario = engine.cluster_scenario;
   if (!options.metrics_port.empty()) {
     metrics_port =
-        static_cast<std::uint16_t>(parse_whole("--metrics", options.metrics_port, 0, UINT16_MAX));
+        static_cast<std::uint16_t>(parse_integer("--metrics", options.metrics_port, 0, UINT16_MAX));
     problem.default_scenario = engine.scraped_scenario;
   }
   for (const RealScenario& one : engine.scenarios) problem.scenarios.push_back(one.scenario);

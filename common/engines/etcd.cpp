@@ -44,7 +44,7 @@ std::string base64(std::string_view bytes) {
   return text.append((4 - text.size() % 4) % 4, '=');
 }
 
-std::string bytes_in(const Datum& map, std::string_view name) {
+std::string bytes_in(const JsonView& map, std::string_view name) {
   const auto member = map.member(name);
   std::string bytes;
   std::size_t bits = 0;
@@ -58,33 +58,33 @@ std::string bytes_in(const Datum& map, std::string_view name) {
   return bytes;
 }
 
-std::int64_t number_in(const Datum& map, std::string_view name) {
+std::int64_t number_in(const JsonView& map, std::string_view name) {
   const auto member = map.member(name);
   if (!member) return 0;
-  std::int64_t number = member->whole_number().value_or(0);
+  std::int64_t number = member->integer().value_or(0);
   std::from_chars(member->word().begin(), member->word().end(), number);
   return number;
 }
 
-bool is_set_in(const Datum& map, std::string_view name) {
+bool is_set_in(const JsonView& map, std::string_view name) {
   const auto member = map.member(name);
   return member && member->is_true();
 }
 
-std::vector<Datum> list_in(const Datum& map, std::string_view name) {
-  std::vector<Datum> all;
+std::vector<JsonView> list_in(const JsonView& map, std::string_view name) {
+  std::vector<JsonView> all;
   if (const auto list = map.member(name)) {
-    for (const Datum one : *list) all.push_back(one);
+    for (const JsonView one : *list) all.push_back(one);
   }
   return all;
 }
 
-std::int64_t revision_in(const Datum& answer) {
+std::int64_t revision_in(const JsonView& answer) {
   return number_in(answer.member("header").value_or(answer), "revision");
 }
 
 // That of a stream is a map of its own.
-std::string error_in(const Datum& answer) {
+std::string error_in(const JsonView& answer) {
   auto said = answer.member("message");
   if (const auto error = answer.member("error"); error && !said)
     said = error->member("message").value_or(*error);
@@ -108,7 +108,7 @@ Json EtcdSpace::all_keys() const {
   return {{"key", base64(prefix)}, {"range_end", base64(end_of_prefix(prefix))}};
 }
 
-std::string EtcdSpace::key_in(const Datum& key_value) const {
+std::string EtcdSpace::key_in(const JsonView& key_value) const {
   return bytes_in(key_value, "key").erase(0, prefix.size());
 }
 
@@ -118,17 +118,17 @@ std::int64_t EtcdSpace::lease(std::int64_t number) const {
   return number > 0 && number < leases_max ? lease_base + number : lease_base;
 }
 
-std::int64_t EtcdSpace::lease_in(const Datum& key_value) const {
+std::int64_t EtcdSpace::lease_in(const JsonView& key_value) const {
   return number_in(key_value, "lease") % leases_max;
 }
 
 // --- Calls ---
 
-void EtcdCall::take(const std::function<void(const Datum& answer)>& visit) {
+void EtcdCall::take(const std::function<void(const JsonView& answer)>& visit) {
   std::string& body = http_.answer().body;
-  DatumReader reader(Syntax::json);
-  while (!body.empty() && reader.read(body, false) == DatumReader::Found::whole) {
-    visit(reader.datum().member("result").value_or(reader.datum()));
+  JsonReader reader(Syntax::json);
+  while (!body.empty() && reader.read(body, false) == JsonReader::Found::whole) {
+    visit(reader.view().member("result").value_or(reader.view()));
     body.erase(0, body.find_first_not_of('\n', reader.length()));
   }
 }
@@ -141,12 +141,12 @@ std::unique_ptr<EtcdCall> Etcd::call(std::string_view path, std::string_view jso
 
 // Waits for the answer. Gives what went wrong, as a predicate; nothing if all is well.
 std::optional<std::string> Etcd::ask(std::string_view path, std::string_view json,
-                                     const std::function<void(const Datum&)>& visit) {
+                                     const std::function<void(const JsonView&)>& visit) {
   const auto asked = call(path, json);
   site_.wait_until([&] { return asked->is_over(); }, answer_timeout);
   if (asked->http_.answer().status == 0) return "does not answer as etcd does";
   std::optional<std::string> trouble = "answers, but not as etcd 3.4 or later does";
-  asked->take([&](const Datum& answer) {
+  asked->take([&](const JsonView& answer) {
     if (const std::string error = error_in(answer); !error.empty())
       trouble = "says: " + printable_line(error, 200);
     if (revision_in(answer) == 0) return;
@@ -189,10 +189,10 @@ void Etcd::add_servers() {
 }
 
 std::optional<std::string> Etcd::greet() {
-  const auto take_revision = [&](const Datum& answer) { first_revision_ = revision_in(answer); };
+  const auto take_revision = [&](const JsonView& answer) { first_revision_ = revision_in(answer); };
   if (auto trouble = ask("kv/range", space_.all_keys().dump(), take_revision)) return trouble;
   return ask("maintenance/status", "{}",
-             [&](const Datum& status) { take_status(members_[asked_], status); });
+             [&](const JsonView& status) { take_status(members_[asked_], status); });
 }
 
 void Etcd::open() {
@@ -229,8 +229,8 @@ std::string Etcd::who() const {
 // Leases first: a put that is still under way fails without its lease.
 void Etcd::tidy_up() {
   std::vector<std::int64_t> own;
-  ask("lease/leases", "{}", [&](const Datum& answer) {
-    for (const Datum& lease : list_in(answer, "leases")) {
+  ask("lease/leases", "{}", [&](const JsonView& answer) {
+    for (const JsonView& lease : list_in(answer, "leases")) {
       const std::int64_t id = number_in(lease, "ID");
       if (id > space_.lease_base && id <= space_.lease_base + leases_) own.push_back(id);
     }
@@ -276,12 +276,12 @@ void Etcd::probe(Member& member) {
     member.probed_at = net::real_now();
   } else if (member.probe->is_over() || waited > probe_timeout) {
     member.answers = false;
-    member.probe->take([&](const Datum& status) { take_status(member, status); });
+    member.probe->take([&](const JsonView& status) { take_status(member, status); });
     member.probe.reset();
   }
 }
 
-void Etcd::take_status(Member& member, const Datum& status) {
+void Etcd::take_status(Member& member, const JsonView& status) {
   const auto id = status.member("header").value_or(status).member("member_id");
   if (!id) return;
   member.answers = true;

@@ -22,12 +22,12 @@ namespace dsys::engines {
 // --- The gateway's JSON: bytes are in base64, numbers in quotes, and what is 0 is left out ---
 
 std::string base64(std::string_view bytes);
-std::string bytes_in(const Datum& map, std::string_view name);
-std::int64_t number_in(const Datum& map, std::string_view name);
-bool is_set_in(const Datum& map, std::string_view name);
-std::vector<Datum> list_in(const Datum& map, std::string_view name);
-std::int64_t revision_in(const Datum& answer);
-std::string error_in(const Datum& answer);  // "requested lease not found"; empty: none
+std::string bytes_in(const JsonView& map, std::string_view name);
+std::int64_t number_in(const JsonView& map, std::string_view name);
+bool is_set_in(const JsonView& map, std::string_view name);
+std::vector<JsonView> list_in(const JsonView& map, std::string_view name);
+std::int64_t revision_in(const JsonView& answer);
+std::string error_in(const JsonView& answer);  // "requested lease not found"; empty: none
 
 // The part of an etcd that belongs to one run.
 struct EtcdSpace {
@@ -38,11 +38,11 @@ struct EtcdSpace {
   Json keys(std::string_view key, std::string_view range_end = {}) const;
   // The same of all keys of the run, with the prefix itself, which no other range has.
   Json all_keys() const;
-  std::string key_in(const Datum& key_value) const;
+  std::string key_in(const JsonView& key_value) const;
 
   // From the run's number to etcd's, and back; 0 stays.
   std::int64_t lease(std::int64_t number) const;
-  std::int64_t lease_in(const Datum& key_value) const;
+  std::int64_t lease_in(const JsonView& key_value) const;
 };
 
 // A request, and what comes of it: one answer, or those of a watch. To drop it ends the watch.
@@ -51,7 +51,7 @@ class EtcdCall {
   EtcdCall(net::Switchboard& board, const net::Address& address) : http_(board, address) {}
 
   // Shows each answer that has come since; of a stream its `result`.
-  void take(const std::function<void(const Datum& answer)>& visit);
+  void take(const std::function<void(const JsonView& answer)>& visit);
   // Nothing more will come. Without an answer nobody knows whether it was done.
   bool is_over() { return http_.answer().is_whole || !http_.is_open(); }
 
@@ -93,9 +93,9 @@ class Etcd {
 
   void add_servers();
   void probe(Member& member);
-  void take_status(Member& member, const Datum& status);
+  void take_status(Member& member, const JsonView& status);
   std::optional<std::string> ask(std::string_view path, std::string_view json,
-                                 const std::function<void(const Datum&)>& visit = {});
+                                 const std::function<void(const JsonView&)>& visit = {});
   std::optional<std::string> greet();
 
   net::Site& site_;

@@ -131,7 +131,7 @@ void describe_place(const AnyValue& content, Place& place) {
   for_each_nested_field(content.value(), [&](std::string_view name, const Value& field) {
     const TypeKind kind = field.type->kind;
     const bool is_choice = kind == TypeKind::boolean || kind == TypeKind::enumeration;
-    if (!is_choice && kind != TypeKind::whole && kind != TypeKind::text) return;
+    if (!is_choice && kind != TypeKind::integer && kind != TypeKind::text) return;
     std::string text;
     append_text(text, field);
     if (is_choice) {

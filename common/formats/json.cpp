@@ -75,7 +75,7 @@ class JsonBuilder {
 
   // Even lenient parsing has a limit, because copying, writing, and destroying a Json recurse.
   static constexpr std::size_t lenient_depth_max = 1000;
-  static constexpr std::size_t strict_depth_max = 99;  // as deep as a DatumReader goes
+  static constexpr std::size_t strict_depth_max = 99;  // as deep as a JsonReader goes
 
   static constexpr std::size_t scan_max = 16;
 

@@ -1,5 +1,5 @@
-#include "common/formats/json_view.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/json_view.hpp"
 
 #include <algorithm>
 #include <array>
@@ -52,7 +52,7 @@ bool is_json_number(std::string_view written) {
 
 }  // namespace
 
-DatumReader::Found DatumReader::read(std::string_view text, bool is_all) {
+JsonReader::Found JsonReader::read(std::string_view text, bool is_all) {
   text_ = text;
   is_all_ = is_all;
   at_ = 0;
@@ -62,16 +62,16 @@ DatumReader::Found DatumReader::read(std::string_view text, bool is_all) {
   return refuse("is not UTF-8");
 }
 
-DatumReader::Found DatumReader::refuse(std::string complaint) {
+JsonReader::Found JsonReader::refuse(std::string complaint) {
   complaint_ = std::move(complaint);
   return Found::fault;
 }
 
-DatumReader::Found DatumReader::no_value() {
+JsonReader::Found JsonReader::no_value() {
   return refuse(syntax_ == Syntax::json ? "is no JSON" : "is no EDN");
 }
 
-void DatumReader::pass_all_space() {
+void JsonReader::pass_all_space() {
   const bool is_edn = syntax_ == Syntax::edn;
   while (!at_end()) {
     const char letter = text_[at_];
@@ -82,13 +82,13 @@ void DatumReader::pass_all_space() {
 }
 
 // Gives a part that holds others, and was added before them, its size.
-void DatumReader::close(std::size_t part, std::size_t from, std::uint32_t size) {
+void JsonReader::close(std::size_t part, std::size_t from, std::uint32_t size) {
   parts_[part].size = size;
   parts_[part].written = text_.substr(from, at_ - from);
   parts_[part].length = static_cast<std::uint32_t>(parts_.size() - part);
 }
 
-DatumReader::Found DatumReader::value(unsigned depth) {
+JsonReader::Found JsonReader::value(unsigned depth) {
   pass_space();
   if (at_end()) return ended();
   if (depth == depth_max) return refuse("has lists in lists too deep");
@@ -96,7 +96,7 @@ DatumReader::Found DatumReader::value(unsigned depth) {
 }
 
 // At the quotes; `written` is what stands between them.
-DatumReader::Found DatumReader::quoted() {
+JsonReader::Found JsonReader::quoted() {
   bool has_escapes = false;
   const std::size_t from = ++at_;
   while (true) {
@@ -111,13 +111,13 @@ DatumReader::Found DatumReader::quoted() {
     has_escapes = true;
     at_ += 2;
   }
-  add(DatumKind::text, text_.substr(from, at_ - from)).has_escapes = has_escapes;
+  add(JsonKind::text, text_.substr(from, at_ - from)).has_escapes = has_escapes;
   ++at_;
   return Found::whole;
 }
 
 // Up to what ends it; only that shows that it does not go on.
-DatumReader::Found DatumReader::token(std::string_view& written) {
+JsonReader::Found JsonReader::token(std::string_view& written) {
   const std::size_t from = at_;
   const auto& delimiters = syntax_ == Syntax::edn ? edn_delimiters : json_delimiters;
   std::size_t at = from;
@@ -129,7 +129,7 @@ DatumReader::Found DatumReader::token(std::string_view& written) {
 
 // --- JSON ---
 
-DatumReader::Found DatumReader::json_value(unsigned depth) {
+JsonReader::Found JsonReader::json_value(unsigned depth) {
   switch (text_[at_]) {
     case '{':
       return json_map(depth);
@@ -142,15 +142,15 @@ DatumReader::Found DatumReader::json_value(unsigned depth) {
   }
 }
 
-DatumReader::Found DatumReader::json_scalar() {
+JsonReader::Found JsonReader::json_scalar() {
   std::string_view written;
   if (const Found found = token(written); found != Found::whole) return found;
   if (is_json_number(written)) {
-    add(DatumKind::number, written);
+    add(JsonKind::number, written);
   } else if (written == "null") {
-    add(DatumKind::null, written);
+    add(JsonKind::null, written);
   } else if (written == "true" || written == "false") {
-    add(DatumKind::truth, written);
+    add(JsonKind::boolean, written);
   } else {
     return no_value();
   }
@@ -158,17 +158,17 @@ DatumReader::Found DatumReader::json_scalar() {
 }
 
 // Behind an element: a comma, or the end.
-DatumReader::Found DatumReader::json_separator(char end, bool& is_over) {
+JsonReader::Found JsonReader::json_separator(char end, bool& is_over) {
   pass_space();
   if (at_end()) return ended();
   is_over = text_[at_] == end;
   return is_over || text_[at_] == ',' ? (++at_, Found::whole) : no_value();
 }
 
-DatumReader::Found DatumReader::json_list(unsigned depth) {
+JsonReader::Found JsonReader::json_list(unsigned depth) {
   const std::size_t list = parts_.size();
   const std::size_t from = at_++;
-  add(DatumKind::list);
+  add(JsonKind::list);
   pass_space();
   bool is_over = !at_end() && text_[at_] == ']';
   if (is_over) ++at_;
@@ -182,10 +182,10 @@ DatumReader::Found DatumReader::json_list(unsigned depth) {
   return Found::whole;
 }
 
-DatumReader::Found DatumReader::json_map(unsigned depth) {
+JsonReader::Found JsonReader::json_map(unsigned depth) {
   const std::size_t map = parts_.size();
   const std::size_t from = at_++;
-  add(DatumKind::map);
+  add(JsonKind::map);
   pass_space();
   bool is_over = !at_end() && text_[at_] == '}';
   if (is_over) ++at_;
@@ -208,14 +208,14 @@ DatumReader::Found DatumReader::json_map(unsigned depth) {
 
 // --- EDN ---
 
-DatumReader::Found DatumReader::edn_value(unsigned depth) {
+JsonReader::Found JsonReader::edn_value(unsigned depth) {
   switch (text_[at_]) {
     case '{':
-      return edn_list(DatumKind::map, '}', depth);
+      return edn_list(JsonKind::map, '}', depth);
     case '[':
-      return edn_list(DatumKind::list, ']', depth);
+      return edn_list(JsonKind::list, ']', depth);
     case '(':
-      return edn_list(DatumKind::list, ')', depth);
+      return edn_list(JsonKind::list, ')', depth);
     case '"':
       return quoted();
     case '#':
@@ -228,13 +228,13 @@ DatumReader::Found DatumReader::edn_value(unsigned depth) {
 
 // #{1 2}, #inst "2026-01-01", #jepsen.history.Op{:index 0}, #_ignored; and ^{:line 1} before a
 // value.
-DatumReader::Found DatumReader::edn_tagged(unsigned depth) {
+JsonReader::Found JsonReader::edn_tagged(unsigned depth) {
   const bool is_last = at_ + 1 == text_.size();
   if (is_last) return ended();
   const std::string_view mark = text_.substr(at_, 2);
   if (mark == "#{") {
     ++at_;
-    return edn_list(DatumKind::set, '}', depth);
+    return edn_list(JsonKind::set, '}', depth);
   }
   if (mark == "##") return edn_scalar();  // ##Inf
   const bool is_ignored = mark == "#_";
@@ -246,21 +246,21 @@ DatumReader::Found DatumReader::edn_tagged(unsigned depth) {
   return value(depth + 1);
 }
 
-DatumReader::Found DatumReader::edn_with_tag(unsigned depth) {
+JsonReader::Found JsonReader::edn_with_tag(unsigned depth) {
   const std::size_t place = parts_.size();
   const std::size_t from = at_;
   std::string_view tag;
   if (const Found found = token(tag); found != Found::whole) return found;
   if (const Found found = value(depth + 1); found != Found::whole) return found;
-  DatumPart& part = parts_[place];
-  if (tag == "#inst") part.tag = DatumTag::instant;
-  if (tag == "#uuid") part.tag = DatumTag::uuid;
-  const bool has_namespace = tag.starts_with("#:") && part.kind == DatumKind::map;
+  JsonToken& part = parts_[place];
+  if (tag == "#inst") part.tag = EdnTag::instant;
+  if (tag == "#uuid") part.tag = EdnTag::uuid;
+  const bool has_namespace = tag.starts_with("#:") && part.kind == JsonKind::map;
   if (has_namespace) part.written = text_.substr(from, at_ - from);
   return Found::whole;
 }
 
-DatumReader::Found DatumReader::edn_list(DatumKind kind, char end, unsigned depth) {
+JsonReader::Found JsonReader::edn_list(JsonKind kind, char end, unsigned depth) {
   const std::size_t list = parts_.size();
   const std::size_t from = at_++;
   add(kind);
@@ -277,12 +277,12 @@ DatumReader::Found DatumReader::edn_list(DatumKind kind, char end, unsigned dept
     size += is_ignored ? 0 : 1;
   }
   ++at_;
-  if (kind == DatumKind::map && size % 2 != 0) return no_value();
+  if (kind == JsonKind::map && size % 2 != 0) return no_value();
   close(list, from, size);
   return Found::whole;
 }
 
-DatumReader::Found DatumReader::edn_scalar() {
+JsonReader::Found JsonReader::edn_scalar() {
   std::string_view written;
   const std::size_t from = at_;
   if (text_[at_] == '\\') ++at_;  // a character, which may be one that ends others
@@ -292,13 +292,13 @@ DatumReader::Found DatumReader::edn_scalar() {
   if (written.empty()) return no_value();
   const std::size_t digit = written[0] == '-' || written[0] == '+' ? 1 : 0;
   if (written == "nil") {
-    add(DatumKind::null, written);
+    add(JsonKind::null, written);
   } else if (written == "true" || written == "false") {
-    add(DatumKind::truth, written);
+    add(JsonKind::boolean, written);
   } else if (digit < written.size() && is_digit(written[digit])) {
-    add(DatumKind::number, written);
+    add(JsonKind::number, written);
   } else {
-    add(DatumKind::name, written);
+    add(JsonKind::name, written);
   }
   return Found::whole;
 }

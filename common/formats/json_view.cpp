@@ -16,7 +16,7 @@ namespace dsys {
 namespace {
 
 // Whole numbers with or without a sign: 12, -3, of EDN also +4 and 5N.
-std::optional<std::string_view> whole_digits(std::string_view written) {
+std::optional<std::string_view> integer_digits(std::string_view written) {
   if (written.starts_with('+')) written.remove_prefix(1);
   if (written.ends_with('N')) written.remove_suffix(1);
   const std::string_view digits = written.substr(written.starts_with('-') ? 1 : 0);
@@ -34,7 +34,7 @@ std::optional<Whole> number_in(std::string_view written) {
     plain = plain * 10 + static_cast<std::uint64_t>(written[at] - '0');
   }
   if (at == written.size() && at <= 19 && plain <= INT64_MAX) return static_cast<Whole>(plain);
-  const auto digits = whole_digits(written);
+  const auto digits = integer_digits(written);
   if (!digits) return std::nullopt;
   Whole number = 0;
   const auto [end, error] =
@@ -120,14 +120,14 @@ constexpr std::int64_t nanoseconds_a_second = 1'000'000'000;
 
 }  // namespace
 
-Datum Datum::operator[](std::size_t place) const {
+JsonView JsonView::operator[](std::size_t place) const {
   Iterator at = begin();
   for (; place > 0; --place) ++at;
   return *at;
 }
 
-std::optional<Datum> Datum::member(std::string_view name) const {
-  if (kind() != DatumKind::map) return std::nullopt;
+std::optional<JsonView> JsonView::member(std::string_view name) const {
+  if (kind() != JsonKind::map) return std::nullopt;
   for (Iterator at = begin(); at != end(); ++at) {
     const bool is_it = (*at).is_text(name);
     ++at;
@@ -136,37 +136,37 @@ std::optional<Datum> Datum::member(std::string_view name) const {
   return std::nullopt;
 }
 
-std::string Datum::unescaped() const {
-  if (kind() != DatumKind::text) return {};
+std::string JsonView::unescaped() const {
+  if (kind() != JsonKind::text) return {};
   return part_->has_escapes ? without_escapes(part_->written) : std::string(part_->written);
 }
 
-bool Datum::is_text(std::string_view text) const {
-  if (kind() != DatumKind::text) return false;
+bool JsonView::is_text(std::string_view text) const {
+  if (kind() != JsonKind::text) return false;
   return part_->has_escapes ? without_escapes(part_->written) == text : part_->written == text;
 }
 
-std::string_view Datum::source() const {
+std::string_view JsonView::source() const {
   const std::string_view written = part_->written;
-  return kind() == DatumKind::text ? std::string_view(written.data() - 1, written.size() + 2)
-                                   : written;
+  return kind() == JsonKind::text ? std::string_view(written.data() - 1, written.size() + 2)
+                                  : written;
 }
 
-std::string_view Datum::word() const {
-  if (kind() == DatumKind::text) return part_->written;
-  if (kind() != DatumKind::name) return {};
+std::string_view JsonView::word() const {
+  if (kind() == JsonKind::text) return part_->written;
+  if (kind() != JsonKind::name) return {};
   return part_->written.substr(part_->written.starts_with(':') ? 1 : 0);
 }
 
-std::optional<std::int64_t> Datum::whole_number() const {
-  return kind() == DatumKind::number ? number_in<std::int64_t>(part_->written) : std::nullopt;
+std::optional<std::int64_t> JsonView::integer() const {
+  return kind() == JsonKind::number ? number_in<std::int64_t>(part_->written) : std::nullopt;
 }
 
-std::optional<std::uint64_t> Datum::unsigned_number() const {
-  return kind() == DatumKind::number ? number_in<std::uint64_t>(part_->written) : std::nullopt;
+std::optional<std::uint64_t> JsonView::unsigned_number() const {
+  return kind() == JsonKind::number ? number_in<std::uint64_t>(part_->written) : std::nullopt;
 }
 
-std::optional<std::int64_t> Datum::instant() const {
+std::optional<std::int64_t> JsonView::instant() const {
   const std::string text = unescaped();
   std::tm date{};
   const char* at = strptime(text.c_str(), "%Y-%m-%d", &date);
@@ -186,48 +186,48 @@ std::optional<std::int64_t> Datum::instant() const {
   return seconds * nanoseconds_a_second + fraction;
 }
 
-std::string Datum::text() const {
+std::string JsonView::text() const {
   std::string text;
   add_text(text);
   return text;
 }
 
-std::string_view Datum::text(std::string& room) const {
-  const auto digits = kind() == DatumKind::number ? whole_digits(part_->written) : std::nullopt;
+std::string_view JsonView::text(std::string& room) const {
+  const auto digits = kind() == JsonKind::number ? integer_digits(part_->written) : std::nullopt;
   if (digits) return *digits;
   room.clear();
   add_text(room);
   return room;
 }
 
-void Datum::add_text(std::string& text) const {
+void JsonView::add_text(std::string& text) const {
   switch (kind()) {
-    case DatumKind::null:
+    case JsonKind::null:
       text += "null";
       break;
-    case DatumKind::truth:
-    case DatumKind::name:
+    case JsonKind::boolean:
+    case JsonKind::name:
       text += part_->written.starts_with('\\') ? character_text(part_->written) : part_->written;
       break;
-    case DatumKind::number:
+    case JsonKind::number:
       add_number(text);
       break;
-    case DatumKind::text:
-      if (part_->tag != DatumTag::none) return add_tagged(text);
+    case JsonKind::text:
+      if (part_->tag != EdnTag::none) return add_tagged(text);
       add_quoted(text, part_->has_escapes ? without_escapes(part_->written) : part_->written);
       break;
-    case DatumKind::list:
-    case DatumKind::set:
-    case DatumKind::map:
+    case JsonKind::list:
+    case JsonKind::set:
+    case JsonKind::map:
       add_parts(text);
       break;
   }
 }
 
-void Datum::add_tagged(std::string& text) const {
+void JsonView::add_tagged(std::string& text) const {
   std::string words = unescaped();
-  if (part_->tag == DatumTag::uuid) {
-    words = in_small_letters(words);
+  if (part_->tag == EdnTag::uuid) {
+    words = to_lower(words);
   } else if (const auto nanoseconds = instant()) {
     const std::time_t seconds = *nanoseconds / nanoseconds_a_second;
     std::tm date{};
@@ -235,13 +235,13 @@ void Datum::add_tagged(std::string& text) const {
     (void)std::strftime(written.data(), written.size(), "%FT%T", gmtime_r(&seconds, &date));
     words = fmt::format("{}.{:09}Z", written.data(), *nanoseconds % nanoseconds_a_second);
   }
-  text += part_->tag == DatumTag::uuid ? "#uuid " : "#inst ";
+  text += part_->tag == EdnTag::uuid ? "#uuid " : "#inst ";
   add_quoted(text, words);
 }
 
-void Datum::add_number(std::string& text) const {
+void JsonView::add_number(std::string& text) const {
   constexpr double exact_max = 9007199254740992.0;  // 2^53: a double is exact up to here
-  if (const auto whole = whole_digits(part_->written)) {
+  if (const auto whole = integer_digits(part_->written)) {
     text += *whole;
     return;
   }
@@ -260,26 +260,26 @@ void Datum::add_number(std::string& text) const {
   }
 }
 
-void Datum::add_parts(std::string& text) const {
-  const bool is_map = kind() == DatumKind::map;
+void JsonView::add_parts(std::string& text) const {
+  const bool is_map = kind() == JsonKind::map;
   std::vector<std::string> parts;
   for (Iterator at = begin(); at != end(); ++at) {
     std::string part = (*at).text();
     if (is_map) {
       const bool has_namespace = part_->written.starts_with("#:");
-      if (has_namespace && (*at).kind() == DatumKind::name) add_namespace(part, part_->written);
-      part += (*at).kind() == DatumKind::text ? ":" : " ";
+      if (has_namespace && (*at).kind() == JsonKind::name) add_namespace(part, part_->written);
+      part += (*at).kind() == JsonKind::text ? ":" : " ";
       ++at;
       (*at).add_text(part);
     }
     parts.push_back(std::move(part));
   }
-  if (kind() != DatumKind::list) std::sort(parts.begin(), parts.end());
+  if (kind() != JsonKind::list) std::sort(parts.begin(), parts.end());
   const std::string_view brackets = is_map ? "{}" : "[]";
-  if (kind() == DatumKind::set) text += '#';
-  text += kind() == DatumKind::set ? '{' : brackets[0];
+  if (kind() == JsonKind::set) text += '#';
+  text += kind() == JsonKind::set ? '{' : brackets[0];
   text += fmt::format("{}", fmt::join(parts, ","));
-  text += kind() == DatumKind::set ? '}' : brackets[1];
+  text += kind() == JsonKind::set ? '}' : brackets[1];
 }
 
 }  // namespace dsys

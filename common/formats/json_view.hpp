@@ -2,9 +2,9 @@
 // where it stands. Tags of EDN other than #inst and #uuid are passed over: what is tagged counts.
 // For what comes by the million: lines of histories and of programs under test.
 //
-//   DatumReader reader(Syntax::json);
-//   if (reader.read(R"({"f":"read"})", true) == DatumReader::Found::whole) {
-//     reader.datum().member("f")->word();
+//   JsonReader reader(Syntax::json);
+//   if (reader.read(R"({"f":"read"})", true) == JsonReader::Found::whole) {
+//     reader.view().member("f")->word();
 //   }
 #pragma once
 
@@ -19,9 +19,9 @@ namespace dsys {
 
 enum class Syntax : std::uint8_t { json, edn };
 
-enum class DatumKind : std::uint8_t {
+enum class JsonKind : std::uint8_t {
   null,
-  truth,
+  boolean,
   number,
   text,
   name,  // a keyword or symbol of EDN
@@ -30,25 +30,25 @@ enum class DatumKind : std::uint8_t {
   map,
 };
 
-enum class DatumTag : std::uint8_t { none, instant, uuid };
+enum class EdnTag : std::uint8_t { none, instant, uuid };
 
 // A part of a text, and behind it the parts within it.
-struct DatumPart {
-  DatumKind kind = DatumKind::null;
-  bool has_escapes = false;       // a text in which \ stands for something
-  DatumTag tag = DatumTag::none;  // of a text
+struct JsonToken {
+  JsonKind kind = JsonKind::null;
+  bool has_escapes = false;    // a text in which \ stands for something
+  EdnTag tag = EdnTag::none;   // of a text
   std::uint32_t size = 0;      // of a list or set its elements, of a map keys and values together
   std::uint32_t length = 1;    // this part and all parts within it
   std::string_view written{};  // of a text: without its quotes
 };
 
 // Valid as long as the reader's text, and until it reads again.
-class Datum {
+class JsonView {
  public:
   class Iterator {
    public:
-    explicit Iterator(const DatumPart* part) : part_(part) {}
-    Datum operator*() const { return Datum(part_); }
+    explicit Iterator(const JsonToken* part) : part_(part) {}
+    JsonView operator*() const { return JsonView(part_); }
     Iterator& operator++() {
       part_ += part_->length;
       return *this;
@@ -56,30 +56,30 @@ class Datum {
     bool operator==(const Iterator&) const = default;
 
    private:
-    const DatumPart* part_;
+    const JsonToken* part_;
   };
 
-  explicit Datum(const DatumPart* part) : part_(part) {}
+  explicit JsonView(const JsonToken* part) : part_(part) {}
 
-  DatumKind kind() const { return part_->kind; }
-  bool is_null() const { return kind() == DatumKind::null; }
-  bool is_list() const { return kind() == DatumKind::list || kind() == DatumKind::set; }
-  bool is_scalar() const { return kind() < DatumKind::list; }
+  JsonKind kind() const { return part_->kind; }
+  bool is_null() const { return kind() == JsonKind::null; }
+  bool is_list() const { return kind() == JsonKind::list || kind() == JsonKind::set; }
+  bool is_scalar() const { return kind() < JsonKind::list; }
 
   // What is within a list, a set or a map; keys and values of a map take turns.
   std::size_t size() const { return part_->size; }
   Iterator begin() const { return Iterator(part_ + 1); }
   Iterator end() const { return Iterator(part_ + part_->length); }
-  Datum operator[](std::size_t place) const;
+  JsonView operator[](std::size_t place) const;
 
   // Of a map; none if it is no map, or has no such member.
-  std::optional<Datum> member(std::string_view name) const;
+  std::optional<JsonView> member(std::string_view name) const;
 
   // A text, or a name without its colon: "read" in JSON is :read in EDN. Empty for anything else.
   std::string_view word() const;
-  std::optional<std::int64_t> whole_number() const;
+  std::optional<std::int64_t> integer() const;
   std::optional<std::uint64_t> unsigned_number() const;
-  bool is_true() const { return kind() == DatumKind::truth && part_->written == "true"; }
+  bool is_true() const { return kind() == JsonKind::boolean && part_->written == "true"; }
 
   // Of a text such as "2026-01-31" or "2026-01-31T12:00:00.5+01:00": nanoseconds since 1970.
   std::optional<std::int64_t> instant() const;
@@ -104,10 +104,10 @@ class Datum {
   void add_tagged(std::string& text) const;
   void add_parts(std::string& text) const;
 
-  const DatumPart* part_;
+  const JsonToken* part_;
 };
 
-class DatumReader {
+class JsonReader {
  public:
   enum class Found : std::uint8_t {
     whole,
@@ -115,12 +115,12 @@ class DatumReader {
     fault,       // see complaint()
   };
 
-  explicit DatumReader(Syntax syntax) : syntax_(syntax) {}
+  explicit JsonReader(Syntax syntax) : syntax_(syntax) {}
 
   // Reads the value that the text begins with. `is_all`: nothing comes after the text.
   Found read(std::string_view text, bool is_all);
 
-  Datum datum() const { return Datum(parts_.data()); }
+  JsonView view() const { return JsonView(parts_.data()); }
   std::size_t length() const { return at_; }                   // of the text that was read
   const std::string& complaint() const { return complaint_; }  // a predicate: "is no JSON"
 
@@ -134,7 +134,7 @@ class DatumReader {
   Found edn_value(unsigned depth);
   Found edn_tagged(unsigned depth);
   Found edn_with_tag(unsigned depth);
-  Found edn_list(DatumKind kind, char end, unsigned depth);
+  Found edn_list(JsonKind kind, char end, unsigned depth);
   Found edn_scalar();
   Found quoted();
   Found token(std::string_view& written);
@@ -145,8 +145,8 @@ class DatumReader {
     if (next <= ' ' || (syntax_ == Syntax::edn && (next == ',' || next == ';'))) pass_all_space();
   }
   void pass_all_space();
-  DatumPart& add(DatumKind kind, std::string_view written = {}) {
-    DatumPart& part = parts_.emplace_back();  // and filled where it stays
+  JsonToken& add(JsonKind kind, std::string_view written = {}) {
+    JsonToken& part = parts_.emplace_back();  // and filled where it stays
     part.kind = kind;
     part.written = written;
     return part;
@@ -160,7 +160,7 @@ class DatumReader {
   std::string_view text_;
   bool is_all_ = false;
   std::size_t at_ = 0;
-  std::vector<DatumPart> parts_;
+  std::vector<JsonToken> parts_;
   std::string complaint_;
 };
 

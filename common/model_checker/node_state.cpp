@@ -150,11 +150,12 @@ Consequence consequence(const Life& life, const Stimulus& stimulus, const NodeFa
         .peer = stimulus.from,
         .message = stimulus.message.get(),
         .timer = stimulus.timer.get()});
-  // What the node may know; history::Moment is the time of a history's operation.
-  const dsys::Moment moment{.self = life.id, .now = life.now, .notes_wanted = notes_wanted};
+  // What the node may know; history::HandlerEnvironment is the time of a history's operation.
+  const dsys::HandlerEnvironment environment{
+      .self = life.id, .now = life.now, .notes_wanted = notes_wanted};
   Random random(choices);
   Effects effects;
-  AnyContext context(moment, random, effects);
+  AnyContext context(environment, random, effects);
   const bool begins = kind == EventKind::start || kind == EventKind::restart;
   std::unique_ptr<Node> node = begins ? factory() : life.node->clone();
   if (kind == EventKind::deliver) {

@@ -20,7 +20,7 @@ namespace {
 struct Deed {
   std::string_view word;
   EventKind kind;
-  Family ProtocolTypes::*family = nullptr;
+  TypeList ProtocolTypes::*type_list = nullptr;
 };
 
 constexpr std::array<Deed, 12> deeds{{{"sends", EventKind::send, &ProtocolTypes::messages},
@@ -82,12 +82,12 @@ std::vector<const Field*> way_along(std::string_view path, const Type& type) {
   return way;
 }
 
-std::string value_words(Datum value, const Type& declared) {
+std::string value_words(JsonView value, const Type& declared) {
   constexpr std::size_t elements_max = 8;
   const Type& type = without_option(declared);
   if (value.is_null() || (value.is_list() && value.size() == 0)) return "none";
-  if (type.kind == TypeKind::duration) return to_string(Duration{value.whole_number().value_or(0)});
-  if (value.kind() == DatumKind::text) return printable_line(value.unescaped(), 200);
+  if (type.kind == TypeKind::duration) return to_string(Duration{value.integer().value_or(0)});
+  if (value.kind() == JsonKind::text) return printable_line(value.unescaped(), 200);
   if (value.is_scalar()) return value.text();
   std::string words;
   for (const Field& field : type.fields) {
@@ -130,7 +130,7 @@ Pattern::Pattern(std::string_view text, const ProtocolTypes& protocol) {
     words_ = text;
     return;
   }
-  if (deed->family != nullptr) take_type(take_until(text, ' '), protocol);
+  if (deed->type_list != nullptr) take_type(take_until(text, ' '), protocol);
   while (!text.empty()) {
     word = take_until(text, ' ');
     if (word != "to" && word != "from") {
@@ -146,7 +146,7 @@ void Pattern::take_type(std::string_view name, const ProtocolTypes& protocol) {
   const auto* const deed =
       std::find_if(deeds.begin(), deeds.end(), [&](const Deed& one) { return one.kind == kind_; });
   std::vector<std::string_view> names;
-  for (const Type* const type : (protocol.*deed->family).types) {
+  for (const Type* const type : (protocol.*deed->type_list).types) {
     if (type->name == name) type_ = type;
     names.push_back(type->name);
   }
@@ -185,10 +185,10 @@ std::string Pattern::told(std::string_view what, const trace::Entry& entry) cons
   if (what == "node") return to_string(entry.node);
   if (what == "peer") return to_string(entry.peer);
   if (what == "text") return entry.fields;
-  DatumReader reader(Syntax::json);
-  if (reader.read(entry.json, true) != DatumReader::Found::whole) return "none";
+  JsonReader reader(Syntax::json);
+  if (reader.read(entry.json, true) != JsonReader::Found::whole) return "none";
   const std::vector<const Field*> way = way_along(path_in(what), *type_);
-  std::optional<Datum> value = reader.datum();
+  std::optional<JsonView> value = reader.view();
   for (const Field* const field : way) {
     if (value) value = value->member(field->name);
   }

@@ -29,7 +29,7 @@ Moment moment_written(std::string_view text, const ProtocolTypes& protocol) {
   if (text.starts_with("last ") || (!text.empty() && is_digit(text[0]))) {
     const std::string_view word = take_until(text, ' ');
     const std::string digits(word.substr(0, word.find_first_not_of("0123456789")));
-    moment.count = word == "last" ? 0 : parse_whole("the count", digits, 1, 100'000);
+    moment.count = word == "last" ? 0 : parse_integer("the count", digits, 1, 100'000);
   }
   moment.events = patterns_in(text, protocol);
   return moment;
@@ -41,7 +41,7 @@ void take_staging(const problem::Problem& problem, std::string_view rest, Plot& 
   for (std::string_view value : pieces_between(rest, ' ')) {
     const std::string_view name = take_until(value, '=');
     if (name == "seed") {
-      plot.seed = parse_whole("seed", std::string(value), 0, 1'000'000);
+      plot.seed = parse_integer("seed", std::string(value), 0, 1'000'000);
     } else if (name == "breaks") {
       plot.property = property_named(problem, value).id;
     } else {

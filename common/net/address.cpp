@@ -45,7 +45,7 @@ Address parse_address(std::string_view option, std::string_view word) {
   if (colon == 0 || colon == std::string_view::npos || word.find('/') != std::string_view::npos) {
     throw UsageError(named + ": must be HOST:PORT, such as 127.0.0.1:2379; several with commas");
   }
-  const auto port = parse_whole(named + ", port", word.substr(colon + 1), 1, UINT16_MAX);
+  const auto port = parse_integer(named + ", port", word.substr(colon + 1), 1, UINT16_MAX);
   std::string_view host = word.substr(0, colon);
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
   auto address = resolve(std::string(host), static_cast<std::uint16_t>(port));

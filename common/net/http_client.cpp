@@ -28,7 +28,7 @@ void take_head(HttpAnswer& answer, std::string& received) {
   }
   const std::size_t end = received.find(empty_line);
   if (end == std::string::npos) return;
-  const std::string head = in_small_letters(received.substr(0, end + line_end.size()));
+  const std::string head = to_lower(received.substr(0, end + line_end.size()));
   received.erase(0, end + empty_line.size());
   answer.status = static_cast<int>(leading_number(head.substr(version.size() + 1), 10));
   if (head.find("\r\ntransfer-encoding: chunked") != std::string::npos) return;

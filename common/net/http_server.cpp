@@ -22,7 +22,7 @@ constexpr std::size_t connections_max = 64;       // in each direction; the olde
 // The head ends with the CRLF of its last line.
 HttpRequest parse_request_head(std::string_view head) {
   const std::string_view line = head.substr(0, head.find("\r\n"));
-  HttpRequest request{.headers = in_small_letters(head.substr(line.size()))};
+  HttpRequest request{.headers = to_lower(head.substr(line.size()))};
   const std::size_t method_end = line.find(' ');
   if (method_end == std::string_view::npos) return request;
   const std::size_t target_end = line.find(' ', method_end + 1);

@@ -39,9 +39,9 @@ std::string last_error_in(const std::string& output) {
   for (std::string line; std::getline(lines, line) && !last.starts_with("panic: ");) {
     if (!line.empty() && line[0] > ' ') last = line;
   }
-  DatumReader reader(Syntax::json);
-  if (reader.read(last, true) != DatumReader::Found::whole) return last;
-  const auto error = reader.datum().member("error");
+  JsonReader reader(Syntax::json);
+  if (reader.read(last, true) != JsonReader::Found::whole) return last;
+  const auto error = reader.view().member("error");
   return error ? error->unescaped() : last;
 }
 

@@ -36,17 +36,17 @@ Talk::~Talk() {
   if (!renews_) return;
   try {
     ask_for_nothing(end_line);
-    player_.idle->give(std::move(program_));
+    player_.idle->put(std::move(program_));
   } catch (const std::exception&) {
     return;  // the next life has a new one
   }
 }
 
 // What is printed for a reader is the most frequent slip.
-Datum Talk::answer_to(std::string_view line) {
+JsonView Talk::answer_to(std::string_view line) {
   const std::string_view answer = program_->ask(line);
   try {
-    const Datum whole = answers_.read(answer);
+    const JsonView whole = answers_.read(answer);
     if (has_only_own_members(whole) || !sift(answer)) return whole;
   } catch (const BadValue& error) {
     if (!sift(answer)) {
@@ -66,8 +66,8 @@ bool Talk::sift(std::string_view answer) {
   return true;
 }
 
-Datum Talk::ask(const std::string& line, Effects& effects) {
-  std::optional<Datum> answer;
+JsonView Talk::ask(const std::string& line, Effects& effects) {
+  std::optional<JsonView> answer;
   guarded(line, [&] {
     answer = answer_to(line);
     read_effects(*answer, protocol_, player_.vocabulary, effects);
@@ -112,8 +112,8 @@ bool Talk::lives_on(const std::string& line) {
 }
 
 // An answer without effects.
-Datum Talk::ask_for_nothing(std::string_view line) {
-  const Datum answer = answer_to(line);
+JsonView Talk::ask_for_nothing(std::string_view line) {
+  const JsonView answer = answer_to(line);
   if (effects_in(answer).size() > 0) {
     throw BadValue("must have no effects: init and end ask for none");
   }
@@ -127,9 +127,9 @@ namespace {
 // Which kind of effect takes the most bytes of some answers.
 class Bulk {
  public:
-  void add(const Datum& answer) {
+  void add(const JsonView& answer) {
     constexpr std::size_t example_size_max = 160;
-    for (const Datum effect : effects_in(answer)) {
+    for (const JsonView effect : effects_in(answer)) {
       const auto type = effect[1].member("message").value_or(effect[1]).member("type");
       Share& share = shares_[effect[0].unescaped() + (type ? type->unescaped() : "")];
       share.bytes += effect.source().size();
@@ -199,7 +199,7 @@ class ProcessNode final : public Node {
  private:
   // What is asked for stays in our memory, and each answer may take its time: both have an end.
   void ask(AnyContext& context, const std::string& line) {
-    const Datum answer = talk_->ask(line, context.effects());
+    const JsonView answer = talk_->ask(line, context.effects());
     const Program::Effort effort = talk_->effort();
     company_->answered += effort.size;
     company_->waited += effort.time;

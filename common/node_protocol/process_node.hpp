@@ -28,7 +28,7 @@ class Talk {
 
   // Gives it an event, and appends what it asks for. Returns its whole answer, good until the next
   // question.
-  Datum ask(const std::string& line, Effects& effects);
+  JsonView ask(const std::string& line, Effects& effects);
 
   // What the latest answer took.
   Program::Effort effort() const { return program_->effort(); }
@@ -41,9 +41,9 @@ class Talk {
   void guarded(const std::string& line, Exchange&& exchange);
   void begin(const std::string& line);
   bool lives_on(const std::string& line);
-  Datum answer_to(std::string_view line);
+  JsonView answer_to(std::string_view line);
   bool sift(std::string_view answer);
-  Datum ask_for_nothing(std::string_view line);
+  JsonView ask_for_nothing(std::string_view line);
 
   const Player& player_;
   const ProtocolTypes& protocol_;

@@ -289,7 +289,7 @@ std::unique_ptr<Program> IdlePrograms::take(unsigned hash_seed) {
   return program;
 }
 
-void IdlePrograms::give(std::unique_ptr<Program> program) {
+void IdlePrograms::put(std::unique_ptr<Program> program) {
   program->forget_last_words();
   const std::scoped_lock lock(mutex_);
   idle_.push_back(std::move(program));

@@ -138,7 +138,7 @@ unsigned runs_at_once_max();
 class IdlePrograms {
  public:
   std::unique_ptr<Program> take(unsigned hash_seed);  // null if there is none
-  void give(std::unique_ptr<Program> program);
+  void put(std::unique_ptr<Program> program);
 
  private:
   std::mutex mutex_;

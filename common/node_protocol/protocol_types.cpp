@@ -23,11 +23,11 @@ NamedType named_type(const Type& structure, std::vector<NamedType>& values) {
   NamedType named{.name = std::string(structure.name), .fields = {}};
   for (const Field& field : structure.fields) {
     gather_values(*field.type, values);
-    std::string standard = json_of(*field.type, part_of(structure.standard, field));
+    std::string default_value = json_of(*field.type, part_of(structure.default_value, field));
     // Another language has one set of defaults for each type.
     const bool is_struct = field.type->kind == TypeKind::structure;
-    DSYS_ASSERT(!is_struct || standard == json_of(*field.type, field.type->standard));
-    named.fields.push_back({std::string(field.name), field.type, std::move(standard)});
+    DSYS_ASSERT(!is_struct || default_value == json_of(*field.type, field.type->default_value));
+    named.fields.push_back({std::string(field.name), field.type, std::move(default_value)});
   }
   return named;
 }
@@ -62,7 +62,7 @@ std::string text_of(const Type& type) {
   switch (type.kind) {
     case TypeKind::boolean:
       return "true or false";
-    case TypeKind::whole:
+    case TypeKind::integer:
       return type.is_signed ? "whole number" : "whole number from 0";
     case TypeKind::duration:
       return "nanoseconds";

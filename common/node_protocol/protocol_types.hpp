@@ -21,7 +21,7 @@ std::string text_of(const Type& type);
 struct FieldType {
   std::string name;
   const Type* holds = nullptr;
-  std::string standard;  // its value when it is left out, as JSON
+  std::string default_value;  // its value when it is left out, as JSON
 };
 
 struct NamedType {

@@ -29,7 +29,7 @@ class Servant {
 
   // The answer to one event. Throws BadValue.
   std::string answer(const std::string& line) {
-    const Datum event = lines_.read(line);
+    const JsonView event = lines_.read(line);
     const std::string kind = string_of(event, "event");
     Effects effects;
     if (kind == "init") {
@@ -52,19 +52,19 @@ class Servant {
   }
 
  private:
-  static std::string string_of(const Datum& event, std::string_view name) {
-    const Datum value = member_of(event, name, "an event");
-    if (value.kind() == DatumKind::text) return value.unescaped();
+  static std::string string_of(const JsonView& event, std::string_view name) {
+    const JsonView value = member_of(event, name, "an event");
+    if (value.kind() == JsonKind::text) return value.unescaped();
     throw BadValue(fmt::format("{} must be a string", name));
   }
-  static std::int64_t number_of(const Datum& event, std::string_view name) {
-    if (const auto number = member_of(event, name, "an event").whole_number()) return *number;
+  static std::int64_t number_of(const JsonView& event, std::string_view name) {
+    if (const auto number = member_of(event, name, "an event").integer()) return *number;
     throw BadValue(fmt::format("{} must be a whole number", name));
   }
 
-  void begin(const Datum& event) {
+  void begin(const JsonView& event) {
     const SharedValue config =
-        Reader().read_only(member_of(event, "config", "init"), protocol_.config);
+        ValueReader().read_only(member_of(event, "config", "init"), protocol_.config);
     self_ = node_in(event, "self", "init");
     seed_ = static_cast<std::uint64_t>(number_of(event, "seed"));
     random_ = Random(seed_);
@@ -77,7 +77,7 @@ class Servant {
   }
 
   // The same state and event must give the same answer, so chance begins anew with each event.
-  void restore(const Datum& event, const std::string& kind) {
+  void restore(const JsonView& event, const std::string& kind) {
     random_ = Random(seed_);
     if (kind == "start") {
       node_ = factory_();
@@ -101,16 +101,17 @@ class Servant {
     return known->second;
   }
 
-  void handle(const Datum& event, const std::string& kind, Effects& effects) {
-    const Moment moment{.self = self_,
-                        .now = Time(number_of(event, "now_ns")),
-                        .wall_clock = WallTime(Duration(number_of(event, "wall_ns"))),
-                        .seed = seed_};
-    AnyContext context(moment, random_, effects);
-    Reader reader;
+  void handle(const JsonView& event, const std::string& kind, Effects& effects) {
+    const HandlerEnvironment environment{
+        .self = self_,
+        .now = Time(number_of(event, "now_ns")),
+        .wall_clock = WallTime(Duration(number_of(event, "wall_ns"))),
+        .seed = seed_};
+    AnyContext context(environment, random_, effects);
+    ValueReader reader;
     if (kind == "start") {
       std::vector<SharedValue> disk;
-      for (const Datum record : member_of(event, "disk", "start")) {
+      for (const JsonView record : member_of(event, "disk", "start")) {
         disk.push_back(reader.read_any(record, protocol_.records, "a record"));
       }
       node_->on_start(context, disk);

@@ -12,7 +12,7 @@ namespace dsys::node_protocol {
 namespace {
 
 // The same for equal states, in whatever order their members come.
-std::string state_text(const Datum& state) {
+std::string state_text(const JsonView& state) {
   if (state.is_scalar()) return std::string(state.source());
   return Json::parse(state.source()).dump_sorted();
 }
@@ -23,7 +23,7 @@ std::uint32_t Seat::ask(AnyContext& context, const std::string& line,
                         std::optional<std::uint32_t> state) {
   if (!talk_) introduce(context);
   Told* const told = is_told_ ? &tell(line, state) : nullptr;
-  std::optional<Datum> answer;
+  std::optional<JsonView> answer;
   try {
     answer = talk_->ask(state ? with_state(line, *texts_[*state]) : line, context.effects());
   } catch (const NodeFailure&) {
@@ -87,7 +87,8 @@ Seat::Talked Seat::talk_along(bool wants_state) const {
       if (!one.state) talk.emplace(*player_, protocol_, introduction);
       Effects effects;
       const bool gives_state = one.state && wants_state;
-      const Datum answer = talk->ask(gives_state ? with_state(one.line, state) : one.line, effects);
+      const JsonView answer =
+          talk->ask(gives_state ? with_state(one.line, state) : one.line, effects);
       const auto next = answer.member("state");
       if (one.effects != effects_in(answer).text()) talked.is_same = false;
       if (next) state = next->source();

@@ -30,7 +30,7 @@ bool is_plain_number(std::string_view written) {
   return written.size() < 20 && written.find_first_of("eE") == std::string_view::npos;
 }
 
-bool has_plain_names(const Datum& map) {
+bool has_plain_names(const JsonView& map) {
   std::array<std::string_view, plain_members_max> names;
   if (map.size() > 2 * names.size()) return false;
   auto end = names.begin();
@@ -43,13 +43,13 @@ bool has_plain_names(const Datum& map) {
 }
 
 // Whether it is JSON beyond doubt, with nothing in it that a parser would lose.
-bool is_plain(const Datum& datum, unsigned depth = 0) {
-  if (datum.kind() == DatumKind::text) return is_plain_text(datum.word());
-  if (datum.kind() == DatumKind::number) return is_plain_number(datum.source());
-  if (datum.is_scalar()) return true;
+bool is_plain(const JsonView& view, unsigned depth = 0) {
+  if (view.kind() == JsonKind::text) return is_plain_text(view.word());
+  if (view.kind() == JsonKind::number) return is_plain_number(view.source());
+  if (view.is_scalar()) return true;
   if (depth == plain_depth_max) return false;
-  if (datum.kind() == DatumKind::map && !has_plain_names(datum)) return false;
-  for (const Datum part : datum) {
+  if (view.kind() == JsonKind::map && !has_plain_names(view)) return false;
+  for (const JsonView part : view) {
     if (!is_plain(part, depth + 1)) return false;
   }
   return true;
@@ -58,39 +58,41 @@ bool is_plain(const Datum& datum, unsigned depth = 0) {
 }  // namespace
 
 // Almost every line is plain. The others are read once more, by a parser that knows all rules.
-Datum LineReader::read(std::string_view line) {
+JsonView LineReader::read(std::string_view line) {
   const bool is_value =
-      reader_.read(line, true) == DatumReader::Found::whole &&
+      reader_.read(line, true) == JsonReader::Found::whole &&
       line.find_first_not_of(" \t\r\n", reader_.length()) == std::string_view::npos;
-  if (is_value && is_plain(reader_.datum())) return reader_.datum();
+  if (is_value && is_plain(reader_.view())) return reader_.view();
   JsonFault fault;
   const bool is_json = parse_strictly(line, fault).has_value();
-  if (is_json && is_value) return reader_.datum();
+  if (is_json && is_value) return reader_.view();
   if (!is_json && !fault.no_json_at) throw BadValue(fault.complaint);
   throw BadValue(fmt::format("is not JSON from character {} on: {}", fault.no_json_at.value_or(1),
                              in_quotes(line)));
 }
 
-std::string shown(const Datum& value) {
+std::string shown(const JsonView& value) {
   return in_quotes(value.source());
 }
 
-SharedValue Reader::read_any(const Datum& json, const Family& family, std::string_view what) {
-  const boost::intrusive_ptr<AnyValue> value = family.make(named_type(json, family.types, what));
+SharedValue ValueReader::read_any(const JsonView& json, const TypeList& type_list,
+                                  std::string_view what) {
+  const boost::intrusive_ptr<AnyValue> value =
+      type_list.make(named_type(json, type_list.types, what));
   read_tagged(json, value->type(), value->address());
   return value;
 }
 
-SharedValue Reader::read_only(const Datum& json, const Family& family) {
-  const boost::intrusive_ptr<AnyValue> value = family.make(0);
+SharedValue ValueReader::read_only(const JsonView& json, const TypeList& type_list) {
+  const boost::intrusive_ptr<AnyValue> value = type_list.make(0);
   read_fields(json, value->type(), value->address(), {});
   return value;
 }
 
-std::size_t Reader::named_type(const Datum& json, std::span<const Type* const> types,
-                               std::string_view what) const {
+std::size_t ValueReader::named_type(const JsonView& json, std::span<const Type* const> types,
+                                    std::string_view what) const {
   const auto type = json.member("type");
-  if (!type || type->kind() != DatumKind::text) {
+  if (!type || type->kind() != JsonKind::text) {
     refuse(fmt::format("{}: an object with \"type\"", what), json);
   }
   std::vector<std::string_view> names;
@@ -103,15 +105,15 @@ std::size_t Reader::named_type(const Datum& json, std::span<const Type* const> t
                              in_quotes(type->unescaped()), fmt::join(names, ", ")));
 }
 
-void Reader::read_tagged(const Datum& json, const Type& type, void* value) {
+void ValueReader::read_tagged(const JsonView& json, const Type& type, void* value) {
   path_ = {{.name = type.name}};
   read_fields(json, type, value, "type");
   path_.clear();
 }
 
-void Reader::read_fields(const Datum& json, const Type& structure, void* value,
-                         std::string_view beside) {
-  if (json.kind() != DatumKind::map) refuse("an object", json);
+void ValueReader::read_fields(const JsonView& json, const Type& structure, void* value,
+                              std::string_view beside) {
+  if (json.kind() != JsonKind::map) refuse("an object", json);
   std::size_t known = json.member(beside) ? 1 : 0;
   for (const Field& field : structure.fields) {
     const auto member = json.member(field.name);
@@ -124,22 +126,22 @@ void Reader::read_fields(const Datum& json, const Type& structure, void* value,
   if (2 * known != json.size()) refuse_unknown(json, structure, beside);
 }
 
-void Reader::read(const Datum& json, const Type& type, void* value) {
+void ValueReader::read(const JsonView& json, const Type& type, void* value) {
   switch (type.kind) {
     case TypeKind::boolean:
-      if (json.kind() != DatumKind::truth) refuse("true or false", json);
+      if (json.kind() != JsonKind::boolean) refuse("true or false", json);
       return put_number(type, value, json.is_true() ? 1 : 0);
-    case TypeKind::whole:
-      return read_whole(json, type, value);
+    case TypeKind::integer:
+      return read_integer(json, type, value);
     case TypeKind::text:
-      if (json.kind() != DatumKind::text) refuse("a string", json);
+      if (json.kind() != JsonKind::text) refuse("a string", json);
       *static_cast<std::string*>(value) = json.unescaped();
       return;
     case TypeKind::node:
       *static_cast<NodeId*>(value) = read_node(json);
       return;
     case TypeKind::duration:
-      return read_whole(json, type_of_values<std::int64_t>(), value);
+      return read_integer(json, type_of_values<std::int64_t>(), value);
     case TypeKind::enumeration:
       return read_enumerator(json, type, value);
     case TypeKind::optional:
@@ -153,10 +155,10 @@ void Reader::read(const Datum& json, const Type& type, void* value) {
   }
 }
 
-void Reader::read_list(const Datum& json, const Type& type, void* list) {
-  if (json.kind() != DatumKind::list) refuse("a list", json);
+void ValueReader::read_list(const JsonView& json, const Type& type, void* list) {
+  if (json.kind() != JsonKind::list) refuse("a list", json);
   type.clear(list);
-  for (const Datum element : json) {
+  for (const JsonView element : json) {
     path_.push_back({.name = {}, .index = type.count(list)});
     read(element, *type.element, type.add(list));
     path_.pop_back();
@@ -164,12 +166,12 @@ void Reader::read_list(const Datum& json, const Type& type, void* list) {
 }
 
 // The limits of a number of so many bytes.
-void Reader::read_whole(const Datum& json, const Type& type, void* value) const {
+void ValueReader::read_integer(const JsonView& json, const Type& type, void* value) const {
   const auto unused_bits = static_cast<unsigned>(64 - 8 * type.size);
   const std::int64_t low = type.is_signed ? INT64_MIN >> unused_bits : 0;
   const std::uint64_t high = type.is_signed ? static_cast<std::uint64_t>(INT64_MAX) >> unused_bits
                                             : UINT64_MAX >> unused_bits;
-  if (const auto number = json.whole_number()) {
+  if (const auto number = json.integer()) {
     const bool fits =
         *number >= low && (*number < 0 || static_cast<std::uint64_t>(*number) <= high);
     if (fits) return put_number(type, value, static_cast<std::uint64_t>(*number));
@@ -179,7 +181,7 @@ void Reader::read_whole(const Datum& json, const Type& type, void* value) const 
   refuse(fmt::format("a whole number from {} to {}", low, high), json);
 }
 
-void Reader::read_enumerator(const Datum& json, const Type& type, void* value) const {
+void ValueReader::read_enumerator(const JsonView& json, const Type& type, void* value) const {
   std::vector<std::string_view> names;
   for (const Enumerator& one : type.enumerators) {
     if (json.is_text(one.name)) {
@@ -190,14 +192,14 @@ void Reader::read_enumerator(const Datum& json, const Type& type, void* value) c
   refuse(fmt::format("one of {}", fmt::join(names, ", ")), json);
 }
 
-NodeId Reader::read_node(const Datum& json) const {
+NodeId ValueReader::read_node(const JsonView& json) const {
   const auto node = parse_node_id(json.unescaped());
   if (!node && !json.is_text("-")) refuse("the name of a node, such as \"n1\"", json);
   return node.value_or(NodeId{});
 }
 
-void Reader::refuse_unknown(const Datum& json, const Type& structure,
-                            std::string_view beside) const {
+void ValueReader::refuse_unknown(const JsonView& json, const Type& structure,
+                                 std::string_view beside) const {
   std::vector<std::string_view> fields;
   for (const Field& field : structure.fields) fields.push_back(field.name);
   std::string unknown = "?";
@@ -212,7 +214,7 @@ void Reader::refuse_unknown(const Datum& json, const Type& structure,
       fields.empty() ? "it has none" : fmt::format("it has {}", fmt::join(fields, ", "))));
 }
 
-std::string Reader::place() const {
+std::string ValueReader::place() const {
   std::string text;
   for (const Step& step : path_) {
     if (step.name.empty()) {
@@ -224,7 +226,7 @@ std::string Reader::place() const {
   return text.empty() ? "it" : text;
 }
 
-void Reader::refuse(std::string_view right, const Datum& found) const {
+void ValueReader::refuse(std::string_view right, const JsonView& found) const {
   throw BadValue(fmt::format("{} must be {}, not {}", place(), right, shown(found)));
 }
 

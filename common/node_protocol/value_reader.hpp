@@ -26,26 +26,26 @@ class BadValue : public std::runtime_error {
 class LineReader {
  public:
   // Throws BadValue that says why it is none, or where it stops being JSON.
-  Datum read(std::string_view line);
+  JsonView read(std::string_view line);
 
  private:
-  DatumReader reader_{Syntax::json};
+  JsonReader reader_{Syntax::json};
 };
 
 // A value as it may be repeated in a message: shortened.
-std::string shown(const Datum& value);
+std::string shown(const JsonView& value);
 
-class Reader {
+class ValueReader {
  public:
-  Reader() = default;
-  explicit Reader(const Vocabulary& vocabulary) : vocabulary_(&vocabulary) {}
+  ValueReader() = default;
+  explicit ValueReader(const Vocabulary& vocabulary) : vocabulary_(&vocabulary) {}
 
   // An object with `type` and the fields of that type, which must be in the family. `what` is what
   // it should be: "a message".
-  SharedValue read_any(const Datum& json, const Family& family, std::string_view what);
+  SharedValue read_any(const JsonView& json, const TypeList& type_list, std::string_view what);
 
   // An object with the fields of the family's only type.
-  SharedValue read_only(const Datum& json, const Family& family);
+  SharedValue read_only(const JsonView& json, const TypeList& type_list);
 
  private:
   struct Step {
@@ -53,22 +53,23 @@ class Reader {
     std::size_t index = 0;
   };
 
-  std::size_t named_type(const Datum& json, std::span<const Type* const> types,
+  std::size_t named_type(const JsonView& json, std::span<const Type* const> types,
                          std::string_view what) const;
-  void read_tagged(const Datum& json, const Type& type, void* value);
+  void read_tagged(const JsonView& json, const Type& type, void* value);
   // `beside` names a member that may be there and is no field; empty: none may.
-  void read_fields(const Datum& json, const Type& structure, void* value, std::string_view beside);
-  void read(const Datum& json, const Type& type, void* value);
-  void read_list(const Datum& json, const Type& type, void* list);
-  void read_whole(const Datum& json, const Type& type, void* value) const;
-  void read_enumerator(const Datum& json, const Type& type, void* value) const;
-  NodeId read_node(const Datum& json) const;
+  void read_fields(const JsonView& json, const Type& structure, void* value,
+                   std::string_view beside);
+  void read(const JsonView& json, const Type& type, void* value);
+  void read_list(const JsonView& json, const Type& type, void* list);
+  void read_integer(const JsonView& json, const Type& type, void* value) const;
+  void read_enumerator(const JsonView& json, const Type& type, void* value) const;
+  NodeId read_node(const JsonView& json) const;
 
   // Names the first member that is none of the fields.
-  [[noreturn]] void refuse_unknown(const Datum& json, const Type& structure,
+  [[noreturn]] void refuse_unknown(const JsonView& json, const Type& structure,
                                    std::string_view beside) const;
   std::string place() const;
-  [[noreturn]] void refuse(std::string_view right, const Datum& found) const;
+  [[noreturn]] void refuse(std::string_view right, const JsonView& found) const;
 
   bool may_use(const Type& type) const {
     return vocabulary_ == nullptr || vocabulary_->empty() || vocabulary_->contains(type.name);

@@ -64,10 +64,10 @@ class EffectWriter {
   std::string out_;
 };
 
-Duration read_after(const Datum& set_timer) {
-  const Datum after = member_of(set_timer, "after_ns", "set_timer");
+Duration read_after(const JsonView& set_timer) {
+  const JsonView after = member_of(set_timer, "after_ns", "set_timer");
   constexpr std::int64_t longest = Duration(24h * 365).count();
-  const std::int64_t nanoseconds = after.whole_number().value_or(-1);
+  const std::int64_t nanoseconds = after.integer().value_or(-1);
   if (nanoseconds < 0 || nanoseconds > longest) {
     throw BadValue(
         fmt::format("set_timer.after_ns must be a whole number of nanoseconds from 0 to {}, not {}",
@@ -76,13 +76,14 @@ Duration read_after(const Datum& set_timer) {
   return Duration(nanoseconds);
 }
 
-Effect read_effect(const Datum& json, const ProtocolTypes& protocol, const Vocabulary& vocabulary) {
-  if (json.kind() != DatumKind::map || json.size() != 2) {
+Effect read_effect(const JsonView& json, const ProtocolTypes& protocol,
+                   const Vocabulary& vocabulary) {
+  if (json.kind() != JsonKind::map || json.size() != 2) {
     throw BadValue("must be an object with one member, not " + shown(json));
   }
   const std::string kind = json[0].unescaped();
-  const Datum value = json[1];
-  Reader reader(vocabulary);
+  const JsonView value = json[1];
+  ValueReader reader(vocabulary);
   const auto timer = [&] {
     return reader.read_any(member_of(value, "timer", kind), protocol.timers, "a timer");
   };
@@ -95,7 +96,7 @@ Effect read_effect(const Datum& json, const ProtocolTypes& protocol, const Vocab
   if (kind == "write") return Write{reader.read_any(value, protocol.records, "a record")};
   if (kind == "emit") return Emit{reader.read_any(value, protocol.outputs, "an output")};
   if (kind == "sync" && value.is_true()) return Sync{};
-  if (kind == "note" && value.kind() == DatumKind::text) {
+  if (kind == "note" && value.kind() == JsonKind::text) {
     return Note{printable_line(value.unescaped(), note_size_max)};
   }
   throw BadValue(
@@ -104,7 +105,7 @@ Effect read_effect(const Datum& json, const ProtocolTypes& protocol, const Vocab
                   shown(json)));
 }
 
-bool is_own_member(const Datum& name) {
+bool is_own_member(const JsonView& name) {
   return name.is_text("effects") || name.is_text("state") || name.is_text("renews");
 }
 
@@ -153,8 +154,8 @@ std::string answer_line(const Effects& effects) {
   return EffectWriter().line(effects);
 }
 
-bool has_only_own_members(const Datum& answer) {
-  if (answer.kind() != DatumKind::map) return true;
+bool has_only_own_members(const JsonView& answer) {
+  if (answer.kind() != JsonKind::map) return true;
   for (auto at = answer.begin(); at != answer.end(); ++at, ++at) {
     if (!is_own_member(*at)) return false;
   }
@@ -162,15 +163,15 @@ bool has_only_own_members(const Datum& answer) {
 }
 
 std::optional<SiftedAnswer> sifted_answer(std::string_view line) {
-  DatumReader reader(Syntax::json);
-  const bool is_json = reader.read(line, true) == DatumReader::Found::whole &&
+  JsonReader reader(Syntax::json);
+  const bool is_json = reader.read(line, true) == JsonReader::Found::whole &&
                        line.find_first_not_of(" \t\r", reader.length()) == std::string_view::npos;
-  if (!is_json || !reader.datum().member("effects")) return std::nullopt;
-  const Datum answer = reader.datum();
+  if (!is_json || !reader.view().member("effects")) return std::nullopt;
+  const JsonView answer = reader.view();
   SiftedAnswer sifted;
   std::map<std::string, std::string_view> kept;
   for (auto at = answer.begin(); at != answer.end(); ++at) {
-    const Datum name = *at;
+    const JsonView name = *at;
     ++at;
     if (!is_own_member(name)) {
       sifted.remarks.push_back(
@@ -189,9 +190,9 @@ std::optional<SiftedAnswer> sifted_answer(std::string_view line) {
   return sifted;
 }
 
-Datum effects_in(const Datum& answer) {
+JsonView effects_in(const JsonView& answer) {
   const auto effects = answer.member("effects");
-  if (!effects || effects->kind() != DatumKind::list) {
+  if (!effects || effects->kind() != JsonKind::list) {
     throw BadValue("must be an object with a list \"effects\", not " + shown(answer));
   }
   if (effects->size() > effects_max) {
@@ -200,25 +201,25 @@ Datum effects_in(const Datum& answer) {
   return *effects;
 }
 
-Datum member_of(const Datum& object, std::string_view name, std::string_view what) {
+JsonView member_of(const JsonView& object, std::string_view name, std::string_view what) {
   if (const auto member = object.member(name)) return *member;
   throw BadValue(
       fmt::format("{} must be an object with \"{}\", not {}", what, name, shown(object)));
 }
 
-NodeId node_in(const Datum& object, std::string_view name, std::string_view what) {
-  const Datum value = member_of(object, name, what);
+NodeId node_in(const JsonView& object, std::string_view name, std::string_view what) {
+  const JsonView value = member_of(object, name, what);
   if (const auto node = parse_node_id(value.unescaped())) return *node;
   throw BadValue(fmt::format("{}.{} must be the name of a node, such as \"n1\", not {}", what, name,
                              shown(value)));
 }
 
-void read_effects(const Datum& answer, const ProtocolTypes& protocol, const Vocabulary& vocabulary,
-                  Effects& effects) {
-  const Datum list = effects_in(answer);
+void read_effects(const JsonView& answer, const ProtocolTypes& protocol,
+                  const Vocabulary& vocabulary, Effects& effects) {
+  const JsonView list = effects_in(answer);
   effects.reserve(effects.size() + list.size());
   std::size_t number = 0;
-  for (const Datum effect : list) {
+  for (const JsonView effect : list) {
     ++number;
     try {
       effects.push_back(read_effect(effect, protocol, vocabulary));

@@ -48,7 +48,7 @@ std::string timer_line(const AnyContext& context, const AnyValue& timer);
 std::string answer_line(const Effects& effects);
 
 // Whether the protocol knows every member of an answer.
-bool has_only_own_members(const Datum& answer);
+bool has_only_own_members(const JsonView& answer);
 
 // An answer without the members that the protocol does not know, and with the last of two equal
 // ones.
@@ -60,14 +60,14 @@ struct SiftedAnswer {
 std::optional<SiftedAnswer> sifted_answer(std::string_view line);
 
 // The list of effects in an answer. Throws BadValue.
-Datum effects_in(const Datum& answer);
+JsonView effects_in(const JsonView& answer);
 
 // The member of an object that must be there. Throws BadValue; `what` is where: "send".
-Datum member_of(const Datum& object, std::string_view name, std::string_view what);
-NodeId node_in(const Datum& object, std::string_view name, std::string_view what);
+JsonView member_of(const JsonView& object, std::string_view name, std::string_view what);
+NodeId node_in(const JsonView& object, std::string_view name, std::string_view what);
 
 // Appends what an answer asks for. Throws BadValue.
-void read_effects(const Datum& answer, const ProtocolTypes& protocol, const Vocabulary& vocabulary,
-                  Effects& effects);
+void read_effects(const JsonView& answer, const ProtocolTypes& protocol,
+                  const Vocabulary& vocabulary, Effects& effects);
 
 }  // namespace dsys::node_protocol

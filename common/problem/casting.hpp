@@ -36,7 +36,7 @@ struct Casting {
   std::vector<CastWord> words;
   std::function<simulator::Cast(const Fill& fill, const Implementation& players, unsigned nodes)>
       cast;
-  simulator::Scenario standard;  // what each scenario begins with, such as its roles
+  simulator::Scenario defaults;  // what each scenario begins with, such as its roles
 };
 
 namespace detail {
@@ -60,14 +60,14 @@ constexpr bool can_be_written() {
 template <typename T>
 const Type& written_type() {
   if constexpr (Described<T>) {
-    static const T standard{};
+    static const T default_value{};
     static const Type type = [] {
-      Type made{.kind = TypeKind::structure, .standard = &standard};
-      for_each_field(standard, [&]<typename Part>([[maybe_unused]] std::string_view name,
-                                                  const Part& part) {
+      Type made{.kind = TypeKind::structure, .default_value = &default_value};
+      for_each_field(default_value, [&]<typename Part>([[maybe_unused]] std::string_view name,
+                                                       const Part& part) {
         if constexpr (can_be_written<Part>()) {
           const auto offset =
-              reinterpret_cast<const char*>(&part) - reinterpret_cast<const char*>(&standard);
+              reinterpret_cast<const char*>(&part) - reinterpret_cast<const char*>(&default_value);
           made.fields.push_back({name, &type_of_values<Part>(), static_cast<std::size_t>(offset)});
         }
       });
@@ -121,14 +121,14 @@ CastWord word_read_by(std::string_view usage, std::string_view what, std::string
 template <typename Play>
 Casting casting_of(simulator::Cast (*cast)(const Implementation& players, unsigned nodes,
                                            const Play& play),
-                   std::vector<CastWord> words, simulator::Scenario standard = {}) {
+                   std::vector<CastWord> words, simulator::Scenario defaults = {}) {
   return {std::move(words),
           [cast](const Casting::Fill& fill, const Implementation& players, unsigned nodes) {
             Play play{};
             fill(&play);
             return cast(players, nodes, play);
           },
-          std::move(standard)};
+          std::move(defaults)};
 }
 
 }  // namespace dsys::problem

@@ -68,7 +68,7 @@ struct ReadStep {
 // Throws BadValue.
 ReadStep read_step(const std::string& text, const ProtocolTypes& protocol) {
   node_protocol::LineReader line;
-  const Datum json = line.read(text);
+  const JsonView json = line.read(text);
   ReadStep out;
   const auto text_member = [&](std::string_view name) {
     const auto member = json.member(name);
@@ -85,7 +85,7 @@ ReadStep read_step(const std::string& text, const ProtocolTypes& protocol) {
   out.step.kind = known->second;
   out.step.node = *node;
   out.step.from = parse_node_id(text_member("from")).value_or(NodeId{});
-  node_protocol::Reader reader;
+  node_protocol::ValueReader reader;
   if (const auto message = json.member("message")) {
     out.message = reader.read_any(*message, protocol.messages, "a message");
   }
@@ -93,7 +93,7 @@ ReadStep read_step(const std::string& text, const ProtocolTypes& protocol) {
     out.timer = reader.read_any(*timer, protocol.timers, "a timer");
   }
   const auto variant = json.member("variant");
-  const auto number = variant ? variant->whole_number() : std::nullopt;
+  const auto number = variant ? variant->integer() : std::nullopt;
   if (number && std::in_range<std::uint32_t>(*number)) {
     out.step.variant = static_cast<std::uint32_t>(*number);
   }

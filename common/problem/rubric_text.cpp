@@ -56,7 +56,7 @@ class RubricReader {
     } else if (word == "everywhere") {
       while (!rest.empty()) rubric_.everywhere.push_back(property(take_until(rest, ' ')));
     } else if (word == "seeds") {
-      const auto seeds = parse_whole(word, take_until(rest, ':'), 1, seeds_of_grading);
+      const auto seeds = parse_integer(word, take_until(rest, ':'), 1, seeds_of_grading);
       while (!rest.empty()) rubric_.seeds[scenario(take_until(rest, ' '))] = seeds;
     } else if (word == "measure") {
       rubric_.efficiency_scenario = scenario(rest);
@@ -70,7 +70,7 @@ class RubricReader {
   // "8 for CP-S1 CP-S7 seeing CP-W1 in two-writers half-cut"
   Check check_written(std::string_view rest) const {
     Check made{.points =
-                   static_cast<unsigned>(parse_whole("points", take_until(rest, ' '), 0, 100))};
+                   static_cast<unsigned>(parse_integer("points", take_until(rest, ' '), 0, 100))};
     std::string_view clause;
     while (!rest.empty()) {
       const std::string_view word = take_until(rest, ' ');
@@ -97,7 +97,7 @@ class RubricReader {
       } else if (name == "for") {
         drill.time = Notation(value).next<Duration>(name);
       } else if (name == "most" || name == "pairs") {
-        (name == "most" ? drill.most : drill.pairs) = parse_whole(name, value, 1, 1000);
+        (name == "most" ? drill.most : drill.pairs) = parse_integer(name, value, 1, 1000);
       } else {
         refuse_choice("a drill's", name, {"for", "most", "pairs"});
       }

@@ -258,7 +258,7 @@ void take_line(const Problem& problem, const Statement& line, RunLine& run,
   if (line.word == "judge") add_judged(problem, line.rest, into.properties);
   if (line.word == "hint") into.hint = line.rest;
   if (line.word == "points") {
-    into.points = static_cast<unsigned>(parse_whole("points", line.rest, 1, 1000));
+    into.points = static_cast<unsigned>(parse_integer("points", line.rest, 1, 1000));
   }
   if (is_step(problem, line)) into.script.push_back(line.text);
 }
@@ -370,15 +370,16 @@ Repertory read_scenarios(const Problem& problem, std::string_view file, std::str
 }
 
 Repertory scenarios_among(const Problem& problem, const std::vector<Statement>& statements) {
-  simulator::Scenario standard = problem.casting->standard;
-  standard.nodes_min = standard.nodes_max = standard.nodes;
-  standard.properties = properties::ids_of(problem.properties, properties::PropertyKind::always);
+  simulator::Scenario default_value = problem.casting->defaults;
+  default_value.nodes_min = default_value.nodes_max = default_value.nodes;
+  default_value.properties =
+      properties::ids_of(problem.properties, properties::PropertyKind::always);
   Repertory all;
   for (Paragraph& lines : paragraphs_of(statements)) {
     if (lines[0].word == "search") {
       all.explorations.push_back(search_written(problem, std::move(lines)));
     } else {
-      all.scenarios.push_back(scenario_written(problem, standard, std::move(lines)));
+      all.scenarios.push_back(scenario_written(problem, default_value, std::move(lines)));
     }
   }
   return all;

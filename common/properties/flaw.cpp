@@ -36,7 +36,7 @@ class DatedNode final : public Node {
  private:
   template <typename Handler>
   static void with_date(AnyContext& context, Handler handler) {
-    auto moment = context.moment();
+    auto moment = context.environment();
     moment.now = moment.wall_clock.time_since_epoch();
     AnyContext dated(moment, context.random(), context.effects());
     handler(dated);
@@ -56,14 +56,14 @@ NodeFactory by_the_date(NodeFactory node) {
   return [node = std::move(node)] { return DatedNode::around(node()); };
 }
 
-Implementation crooked(Implementation straight, char letter, Bend bend,
-                       NodeFactory (*detour)(NodeFactory node)) {
-  if (bend == nullptr && detour == nullptr) return straight;
+Implementation with_wrappers(Implementation original, char letter, EffectMutator mutator,
+                             NodeFactory (*interceptor)(NodeFactory node)) {
+  if (mutator == nullptr && interceptor == nullptr) return original;
   return Implementation([=](NodeId self, const Value& config) {
-    NodeFactory node = straight.make(self, config);
+    NodeFactory node = original.make(self, config);
     if (letter != any_letter && node_letter(self) != letter) return node;
-    if (detour != nullptr) node = detour(std::move(node));
-    return bend == nullptr ? node : bent(std::move(node), bend);
+    if (interceptor != nullptr) node = interceptor(std::move(node));
+    return mutator == nullptr ? node : with_mutator(std::move(node), mutator);
   });
 }
 

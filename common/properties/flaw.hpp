@@ -49,8 +49,8 @@ struct FlawRow {
   // What is replaced, most often one of these: rules, with one of them swapped; effects that are
   // bent; or a detour that takes the node's messages apart.
   const Rules* rules = nullptr;
-  Bend bend = nullptr;
-  NodeFactory (*detour)(NodeFactory node) = nullptr;
+  EffectMutator mutator = nullptr;
+  NodeFactory (*interceptor)(NodeFactory node) = nullptr;
   int decisions = 1;  // that it gets wrong: more than one where one mistake shows in several
   // The nodes that have the bend or the detour: those whose names begin with this.
   char letter = 'n';
@@ -136,8 +136,8 @@ Implementation implementation_of(NodeMaker<Config, Rules> make, const Rules& rul
 }
 
 // The implementation in which the nodes with this letter have a bend or a detour, or neither.
-Implementation crooked(Implementation straight, char letter, Bend bend,
-                       NodeFactory (*detour)(NodeFactory node));
+Implementation with_wrappers(Implementation original, char letter, EffectMutator mutator,
+                             NodeFactory (*interceptor)(NodeFactory node));
 
 // The flaws of these rows.
 template <typename Config, typename Rules>
@@ -152,10 +152,11 @@ std::vector<Flaw> flaws_of(const std::vector<FlawRow<Rules>>& rows, NodeMaker<Co
                      .exploration = row.exploration,
                      .part = row.part,
                      .decisions = row.decisions,
-                     .replaced = count_swapped(rules, reference) + (row.bend != nullptr ? 1 : 0) +
-                                 (row.detour != nullptr ? 1 : 0),
-                     .implementation = crooked(implementation_of(make, rules), row.letter, row.bend,
-                                               row.detour)});
+                     .replaced = count_swapped(rules, reference) +
+                                 (row.mutator != nullptr ? 1 : 0) +
+                                 (row.interceptor != nullptr ? 1 : 0),
+                     .implementation = with_wrappers(implementation_of(make, rules), row.letter,
+                                                     row.mutator, row.interceptor)});
   }
   return flaws;
 }

@@ -32,7 +32,7 @@ simulator::Vocabulary::Types words_of(std::span<const Type* const> types) {
   simulator::Vocabulary::Types words;
   for (const Type* const type : types) {
     auto& fields = words[std::string(type->name)];
-    for_each_nested_field(Value{type, type->standard},
+    for_each_nested_field(Value{type, type->default_value},
                           [&](std::string_view name, const Value&) { fields.emplace_back(name); });
   }
   return words;

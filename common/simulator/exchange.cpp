@@ -143,9 +143,9 @@ class TalkReader {
   }
 
   Deed deed_named(std::string_view verb) const {
-    if (verb == "sends") return {.kind = Deed::Kind::sends, .family = &protocol_.messages};
-    if (verb == "emits") return {.kind = Deed::Kind::emits, .family = &protocol_.outputs};
-    if (verb == "writes") return {.kind = Deed::Kind::writes, .family = &protocol_.records};
+    if (verb == "sends") return {.kind = Deed::Kind::sends, .type_list = &protocol_.messages};
+    if (verb == "emits") return {.kind = Deed::Kind::emits, .type_list = &protocol_.outputs};
+    if (verb == "writes") return {.kind = Deed::Kind::writes, .type_list = &protocol_.records};
     refuse_choice("the deed", verb, {"sends", "emits", "writes", "waits", "nothing"});
   }
 
@@ -161,7 +161,7 @@ class TalkReader {
           quotation.source().empty() ? line.cue->type : quotation.source();
       quotation.check(Notation(source).member_of(protocol_.messages)->type(), type);
     });
-    (void)text.member_of(*deed.family);
+    (void)text.member_of(*deed.type_list);
   }
 
   const Participant& participant(std::string_view name) const {

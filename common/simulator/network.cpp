@@ -40,10 +40,10 @@ std::string Link::describe() const {
   return text;
 }
 
-void Network::start(std::uint32_t nodes, const Link& standard, const Random& chance) {
-  standard_ = standard;
+void Network::start(std::uint32_t nodes, const Link& default_link, const Random& chance) {
+  default_link_ = default_link;
   groups_.assign(nodes, everywhere);
-  links_.assign(std::size_t{nodes} * nodes, LinkState{.link = standard});
+  links_.assign(std::size_t{nodes} * nodes, LinkState{.link = default_link});
   for (std::size_t i = 0; i < links_.size(); ++i) links_[i].random = chance.fork(i + 1);
 }
 
@@ -80,7 +80,7 @@ std::vector<std::uint32_t> Network::heal() {
   join_all();
   std::vector<std::uint32_t> released;
   for (LinkState& one : links_) {
-    one.link = standard_;
+    one.link = default_link_;
     released.insert(released.end(), one.parked.begin(), one.parked.end());
     one.parked.clear();
   }
@@ -89,8 +89,8 @@ std::vector<std::uint32_t> Network::heal() {
 
 bool Network::is_whole(std::uint32_t from, std::uint32_t to) const {
   const Link& link = links_[from * groups_.size() + to].link;
-  return connected(from, to) && !link.held && link.extra == standard_.extra &&
-         link.loss_percent == standard_.loss_percent;
+  return connected(from, to) && !link.held && link.extra == default_link_.extra &&
+         link.loss_percent == default_link_.loss_percent;
 }
 
 // Starting from each, gathers those that work with all gathered so far.

@@ -65,7 +65,7 @@ struct LinkState {
 // in which it arrived.
 class Network {
  public:
-  void start(std::uint32_t nodes, const Link& standard, const Random& chance);
+  void start(std::uint32_t nodes, const Link& default_link, const Random& chance);
 
   LinkState& link_of(std::uint32_t from, std::uint32_t to) {
     return links_[from * groups_.size() + to];
@@ -101,7 +101,7 @@ class Network {
 
   bool is_whole(std::uint32_t from, std::uint32_t to) const;
 
-  Link standard_;
+  Link default_link_;
   std::vector<int> groups_;  // of each node
   std::vector<LinkState> links_;
 };

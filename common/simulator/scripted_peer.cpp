@@ -100,7 +100,7 @@ class Speaker final : public Node {
           quotation.source().empty() ? planned.question : latest_[quotation.source()];
       is_whole = is_whole && source != nullptr && quotation.copy(source->value(), type, address);
     });
-    const SharedValue value = text.member_of(*planned.deed->family);
+    const SharedValue value = text.member_of(*planned.deed->type_list);
     return is_whole ? value : nullptr;
   }
 

@@ -17,7 +17,7 @@ struct Deed {
   Kind kind{};
   Duration after{};  // since its line was due
   NodeId to{};       // nobody: whoever has asked
-  const Family* family = nullptr;
+  const TypeList* type_list = nullptr;
   std::string value{};  // in the notation of traces, with quotations: Fill lease={lease}
 };
 

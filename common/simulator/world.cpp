@@ -117,7 +117,7 @@ std::uint32_t World::seat_index(NodeId id) const {
   return number < row.size() ? row[number] : no_seat;
 }
 
-Moment World::moment_of(const Seat& seat) const {
+HandlerEnvironment World::moment_of(const Seat& seat) const {
   const Time node_now = seat.clock.at(now_);
   return {.self = seat.id,
           .now = node_now,
@@ -131,8 +131,8 @@ void World::handle(Seat& seat, Handler&& handler) {
   ++counts_.inputs;
   Effects effects = std::move(spare_effects_);
   effects.clear();
-  const Moment moment = moment_of(seat);
-  AnyContext context(moment, seat.random, effects);
+  const HandlerEnvironment environment = moment_of(seat);
+  AnyContext context(environment, seat.random, effects);
   handler(*seat.node, context);
   perform(seat, effects, 0);
   spare_effects_ = std::move(effects);

@@ -171,7 +171,7 @@ class World {
   std::uint32_t index_of(const Seat& seat) const {
     return static_cast<std::uint32_t>(&seat - seats_.data());
   }
-  Moment moment_of(const Seat& seat) const;
+  HandlerEnvironment moment_of(const Seat& seat) const;
 
   // Calls a handler and carries out what it asked for.
   template <typename Handler>

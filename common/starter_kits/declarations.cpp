@@ -25,10 +25,10 @@ using node_protocol::TypeGroup;
 // A call with more arguments than that is read by nobody.
 constexpr std::size_t fields_by_place_max = 6;
 
-bool is_blank(const Type& type, const Json& standard) {
-  if (standard.is_null() || type.kind == TypeKind::structure) return true;
-  if (standard.is_array()) return standard.empty();
-  const std::string text = standard.is_string() ? standard.get<std::string>() : "?";
+bool is_blank(const Type& type, const Json& default_value) {
+  if (default_value.is_null() || type.kind == TypeKind::structure) return true;
+  if (default_value.is_array()) return default_value.empty();
+  const std::string text = default_value.is_string() ? default_value.get<std::string>() : "?";
   return text.empty() || (type.kind == TypeKind::node && text == "-");
 }
 
@@ -37,24 +37,24 @@ bool may_be_null(const Type& type) {
 }
 
 // As in a comment: "default 150ms".
-std::string told(const Type& type, const Json& standard) {
-  return type.kind == TypeKind::duration ? to_string(Duration(standard.get<std::int64_t>()))
-                                         : standard.dump();
+std::string told(const Type& type, const Json& default_value) {
+  return type.kind == TypeKind::duration ? to_string(Duration(default_value.get<std::int64_t>()))
+                                         : default_value.dump();
 }
 
 Json field_json(const Language& language, const FieldType& field) {
-  const Json standard = Json::parse(field.standard).sorted();
+  const Json default_value = Json::parse(field.default_value).sorted();
   const TypeKind kind = field.holds->kind;
   const std::string name = language.name_of(field.name, "fields");
-  const bool blank = is_blank(*field.holds, standard);
+  const bool blank = is_blank(*field.holds, default_value);
   return {{"wire", field.name},
           {"field", name},
           {"Field", capitalised(name)},
           {"type", language.type_of(*field.holds)},
-          {"standard", language.standard_of(*field.holds, standard)},
-          {"told", told(*field.holds, standard)},
+          {"standard", language.default_value_of(*field.holds, default_value)},
+          {"told", told(*field.holds, default_value)},
           {"blank", blank},
-          {"unlike_zero", !blank && standard != 0 && standard != false},
+          {"unlike_zero", !blank && default_value != 0 && default_value != false},
           {"open", kind == TypeKind::list || kind == TypeKind::optional},
           {"meaning", node_protocol::text_of(*field.holds)},
           {"nullable", may_be_null(*field.holds)}};

@@ -93,7 +93,7 @@ std::string Language::type_of(const Type& type, Boxed boxed) const {
   return with_inside(text, "{}", type_of(*type.element, Boxed::yes));
 }
 
-std::string Language::standard_of(const Type& type, const Json& value) const {
+std::string Language::default_value_of(const Type& type, const Json& value) const {
   switch (type.kind) {
     case TypeKind::boolean:
       return word(value.get<bool>() ? "true" : "false");
@@ -106,8 +106,8 @@ std::string Language::standard_of(const Type& type, const Json& value) const {
     case TypeKind::list:
       return list_of(*type.element, value);
     case TypeKind::optional:
-      return value.is_null() ? word("null") : standard_of(*type.element, value);
-    case TypeKind::whole:
+      return value.is_null() ? word("null") : default_value_of(*type.element, value);
+    case TypeKind::integer:
     case TypeKind::text:
     case TypeKind::node:
       break;
@@ -142,12 +142,12 @@ std::string Language::cased(const std::string& wire, std::string_view style) con
 
 const std::string& Language::word_for(const Type& type, Boxed boxed) const {
   static const std::map<TypeKind, std::string> kinds{
-      {TypeKind::boolean, "truth"},     {TypeKind::whole, "number"},
+      {TypeKind::boolean, "truth"},     {TypeKind::integer, "number"},
       {TypeKind::duration, "duration"}, {TypeKind::text, "text"},
       {TypeKind::node, "node"},         {TypeKind::enumeration, "enumeration"},
       {TypeKind::list, "list"},         {TypeKind::optional, "optional"}};
   const std::string& kind = kinds.at(type.kind);
-  const bool is_whole = type.kind == TypeKind::whole;
+  const bool is_whole = type.kind == TypeKind::integer;
   const std::string size =
       is_whole ? fmt::format("{}int{}", type.is_signed ? "" : "u", 8 * type.size) : kind;
   return type_word(kind, size, boxed);
@@ -171,7 +171,7 @@ std::string Language::duration_of(std::int64_t nanoseconds) const {
 std::string Language::list_of(const Type& inside, const Json& values) const {
   if (values.empty()) return word("empty list");
   std::vector<std::string> elements;
-  for (const Json& value : values) elements.push_back(standard_of(inside, value));
+  for (const Json& value : values) elements.push_back(default_value_of(inside, value));
   return with_inside(word("list of"), "{}", fmt::format("{}", fmt::join(elements, ", ")));
 }
 

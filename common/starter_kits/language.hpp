@@ -46,7 +46,7 @@ class Language {
   std::string name_of(const std::string& wire, const std::string& style) const;
   std::string enumerator_of(std::string_view type, const std::string& wire) const;
   std::string type_of(const Type& type, Boxed boxed = Boxed::no) const;
-  std::string standard_of(const Type& type, const Json& value) const;
+  std::string default_value_of(const Type& type, const Json& value) const;
 
   KitFile filled(const Json& values) const;
 

@@ -3,9 +3,9 @@
 #include "common/core/assert.hpp"
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
-#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/statements.hpp"
 
 #include <fmt/format.h>
 
@@ -53,8 +53,8 @@ struct WrittenBounds {
 };
 
 template <typename Number>
-std::uint64_t whole_within(const Type& type, const WrittenBounds& bounds, std::string_view name,
-                           std::string_view word) {
+std::uint64_t integer_within(const Type& type, const WrittenBounds& bounds, std::string_view name,
+                             std::string_view word) {
   const Number largest = std::numeric_limits<Number>::max() >> (8 * (sizeof(Number) - type.size));
   const Number high = std::min(whole_written<Number>(bounds.high).value_or(1'000'000), largest);
   const Number low =
@@ -116,10 +116,10 @@ std::size_t Notation::choice(std::string_view name, const std::vector<std::strin
   return static_cast<std::size_t>(found - choices.begin());
 }
 
-SharedValue Notation::member_of(const Family& family) {
+SharedValue Notation::member_of(const TypeList& type_list) {
   std::vector<std::string_view> names;
-  for (const Type* const type : family.types) names.push_back(type->name);
-  const boost::intrusive_ptr<AnyValue> value = family.make(choice("type", names));
+  for (const Type* const type : type_list.types) names.push_back(type->name);
+  const boost::intrusive_ptr<AnyValue> value = type_list.make(choice("type", names));
   read_fields(value->type().fields, value->address());
   expect_end();
   return value;
@@ -186,7 +186,7 @@ void Notation::read_list(const Type& type, void* address, std::string_view name)
     const std::size_t digits = rest_.find_first_not_of("0123456789");
     const bool is_repeated = digits > 0 && digits < rest_.size() && rest_[digits] == '*';
     const std::uint64_t times =
-        is_repeated ? parse_whole(name, take_until(rest_, '*'), 1, elements_in_a_line_max) : 1;
+        is_repeated ? parse_integer(name, take_until(rest_, '*'), 1, elements_in_a_line_max) : 1;
     const std::string_view element = rest_;
     for (std::uint64_t i = 0; i < times; ++i) {
       if (++elements_ > elements_in_a_line_max) {
@@ -217,7 +217,8 @@ void Notation::read_word(const Type& type, void* address, std::string_view name)
     *static_cast<Duration*>(address) =
         time_within(WrittenBounds(form_.bounds_of(name)), name, take_word(name));
   } else {
-    const auto within = type.is_signed ? whole_within<std::int64_t> : whole_within<std::uint64_t>;
+    const auto within =
+        type.is_signed ? integer_within<std::int64_t> : integer_within<std::uint64_t>;
     put_number(type, address,
                within(type, WrittenBounds(form_.bounds_of(name)), name, take_word(name)));
   }

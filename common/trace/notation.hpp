@@ -64,9 +64,9 @@ class Notation {
   // All the rest, as one of a OneOf: RequestVote term=1.
   template <typename Message>
   Message message() {
-    return Message(member_of(Message::family()));
+    return Message(member_of(Message::type_list()));
   }
-  SharedValue member_of(const Family& family);
+  SharedValue member_of(const TypeList& type_list);
 
   // From now on {WORDS} may stand for a value, which this function fills in.
   using Quote = std::function<void(std::string_view words, const Type& type, void* address)>;

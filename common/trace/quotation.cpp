@@ -2,9 +2,9 @@
 
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
-#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/statements.hpp"
 
 #include <fmt/format.h>
 
@@ -23,8 +23,8 @@ constexpr std::uint64_t quoted_number_max = 1'000'000;
 std::vector<const void*> elements_of(const Value& list) {
   std::vector<const void*> all;
   if (list.address == nullptr) return all;
-  list.type->each(list.address, &all, [](void* seat, const void* element) {
-    static_cast<std::vector<const void*>*>(seat)->push_back(element);
+  list.type->each(list.address, &all, [](void* closure, const void* element) {
+    static_cast<std::vector<const void*>*>(closure)->push_back(element);
   });
   return all;
 }
@@ -37,7 +37,7 @@ Value unwrapped(const Value& value) {
 
 Value part_named(const Value& whole, std::string_view name) {
   if (whole.type->kind == TypeKind::list) {
-    const std::uint64_t place = parse_whole("the place in a list", name, 0, quoted_number_max);
+    const std::uint64_t place = parse_integer("the place in a list", name, 0, quoted_number_max);
     const std::vector<const void*> all = elements_of(whole);
     return {whole.type->element, place < all.size() ? all[place] : nullptr};
   }
@@ -84,7 +84,7 @@ Quotation::Quotation(std::string_view words) : words_(words) {
   const std::size_t sign = words.find_first_of("+-");
   if (sign != std::string_view::npos) {
     more_ = static_cast<std::int64_t>(
-        parse_whole("what is added", words.substr(sign + 1), 0, quoted_number_max));
+        parse_integer("what is added", words.substr(sign + 1), 0, quoted_number_max));
     if (words[sign] == '-') more_ = -more_;
     words = words.substr(0, sign);
   }
@@ -95,7 +95,7 @@ Quotation::Quotation(std::string_view words) : words_(words) {
 void Quotation::check(const Type& whole, const Type& wanted) const {
   const Type& found = *part_at({&whole}, path_, wanted).type;
   if (wanted.kind == TypeKind::optional && &found != &wanted) return check(whole, *wanted.element);
-  if (found.kind == TypeKind::whole && wanted.kind == TypeKind::whole) return;
+  if (found.kind == TypeKind::integer && wanted.kind == TypeKind::integer) return;
   if (&found == &wanted && more_ == 0 && can_be_copied(found)) return;
   throw UsageError(fmt::format("{{{}}} does not fit here; quote a field of the same type", words_));
 }
@@ -106,7 +106,7 @@ bool Quotation::copy(const Value& whole, const Type& wanted, void* address) cons
   if (wanted.kind == TypeKind::optional && found.type != &wanted) {
     return copy(whole, *wanted.element, wanted.add(address));
   }
-  if (wanted.kind != TypeKind::whole) {
+  if (wanted.kind != TypeKind::integer) {
     copy_value(found, address);
     return true;
   }

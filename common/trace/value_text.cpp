@@ -49,8 +49,8 @@ struct Listing {
   std::size_t done = 0;
 };
 
-void append_text_element(void* seat, const void* element) {
-  auto& list = *static_cast<Listing*>(seat);
+void append_text_element(void* closure, const void* element) {
+  auto& list = *static_cast<Listing*>(closure);
   if (list.done > list_shown_max) return;
   if (list.done > 0) list.out += ' ';
   if (list.done == list_shown_max) {
@@ -61,8 +61,8 @@ void append_text_element(void* seat, const void* element) {
   ++list.done;
 }
 
-void append_json_element(void* seat, const void* element) {
-  auto& list = *static_cast<Listing*>(seat);
+void append_json_element(void* closure, const void* element) {
+  auto& list = *static_cast<Listing*>(closure);
   if (list.done++ > 0) list.out += ',';
   append_json(list.out, {list.element, element});
 }
@@ -105,7 +105,7 @@ void append_text(std::string& out, const Value& value) {
     case TypeKind::boolean:
       out += unsigned_number(*value.type, value.address) != 0 ? "true" : "false";
       break;
-    case TypeKind::whole:
+    case TypeKind::integer:
       out += number_text(value);
       break;
     case TypeKind::text:
@@ -140,7 +140,7 @@ void append_text(std::string& out, const Value& value) {
 void append_json(std::string& out, const Value& value) {
   switch (value.type->kind) {
     case TypeKind::boolean:
-    case TypeKind::whole:
+    case TypeKind::integer:
       append_text(out, value);
       break;
     case TypeKind::text:

@@ -36,7 +36,7 @@ struct Edge {
 Edge edge_of(std::string_view option, const std::string& word) {
   if (word.empty()) return {};
   if (std::all_of(word.begin(), word.end(), is_digit)) {
-    return {.step = parse_whole(option, word, 1, visualizer::frames_max)};
+    return {.step = parse_integer(option, word, 1, visualizer::frames_max)};
   }
   const std::optional<Time> time = parse_duration(word);
   if (time && *time >= 0ns) return {.time = time};

@@ -64,11 +64,11 @@ struct Client {
   // First of all an owner looks at the clock: after a long pause its session may have ended.
   void on_timer(LockContext& context, const LockProtocol::Timer& timer) {
     if (must_stop(context)) return lose_session(context);
-    give(*this, context, timer);
+    dispatch(*this, context, timer);
   }
   void on_message(LockContext& context, NodeId from, const LockProtocol::Message& message) {
     if (must_stop(context)) return lose_session(context);
-    give(*this, context, from, message);
+    dispatch(*this, context, from, message);
   }
 
   // --- Taking the lock ---

@@ -21,7 +21,7 @@ void Client::on_start(LockContext& context, std::span<const LockProtocol::Record
 // nor perhaps the session. Then what has expired may be of no concern any more.
 void Client::on_timer(LockContext& context, const LockProtocol::Timer& timer) {
   look_at_clock(context);
-  give(*this, context, timer);
+  dispatch(*this, context, timer);
 }
 
 void Client::on_message(LockContext& context, NodeId from, const LockProtocol::Message& message) {
@@ -32,7 +32,7 @@ void Client::on_message(LockContext& context, NodeId from, const LockProtocol::M
   message.visit([&](const auto& received) {
     if constexpr (requires { received.zxid; }) last_zxid = std::max(last_zxid, received.zxid);
   });
-  give(*this, context, from, message);
+  dispatch(*this, context, from, message);
 }
 
 // --- Taking the lock ---

@@ -12,29 +12,29 @@ namespace {
 
 constexpr Syntax syntax = Syntax::FUZZED_SYNTAX;
 
-void walk(const Datum& datum) {
-  (void)datum.word();
-  (void)datum.whole_number();
-  if (datum.is_scalar()) return;
-  for (const Datum part : datum) walk(part);
+void walk(const JsonView& view) {
+  (void)view.word();
+  (void)view.integer();
+  if (view.is_scalar()) return;
+  for (const JsonView part : view) walk(part);
 }
 
 }  // namespace
 
 void fuzz(std::string_view text) {
-  DatumReader reader(syntax);
+  JsonReader reader(syntax);
   const auto found = reader.read(text, true);
-  expect(found != DatumReader::Found::unfinished);
-  if (found == DatumReader::Found::fault) return expect(!reader.complaint().empty());
-  walk(reader.datum());
-  const std::string said = reader.datum().text();
+  expect(found != JsonReader::Found::unfinished);
+  if (found == JsonReader::Found::fault) return expect(!reader.complaint().empty());
+  walk(reader.view());
+  const std::string said = reader.view().text();
   if (syntax == Syntax::json) {  // EDN may say what JSON has no value for
-    DatumReader again(syntax);
-    expect(again.read(said, true) == DatumReader::Found::whole && again.datum().text() == said);
+    JsonReader again(syntax);
+    expect(again.read(said, true) == JsonReader::Found::whole && again.view().text() == said);
   }
   // A pipe gives it in parts: none of them is taken for a whole with another meaning.
-  DatumReader part(syntax);
-  if (part.read(text.substr(0, reader.length() / 2), false) == DatumReader::Found::whole) {
+  JsonReader part(syntax);
+  if (part.read(text.substr(0, reader.length() / 2), false) == JsonReader::Found::whole) {
     expect(part.length() <= reader.length());
   }
   JsonFault fault;

@@ -22,10 +22,10 @@ class Bench {
     act([&](Context<P>& context) { node.on_start(context, disk); });
   }
   void deliver(NodeId from, const typename P::Message& message) {
-    act([&](Context<P>& context) { wake(node, context, from, message); });
+    act([&](Context<P>& context) { dispatch_input(node, context, from, message); });
   }
   void expire(const typename P::Timer& timer) {
-    act([&](Context<P>& context) { wake(node, context, timer); });
+    act([&](Context<P>& context) { dispatch_input(node, context, timer); });
   }
 
   // The first message of that type among the effects of the last act.
@@ -81,9 +81,9 @@ class Bench {
   template <typename Act>
   void act(Act&& one) {
     effects.clear();
-    const Moment moment{.self = self_, .now = now, .wall_clock = wall_clock};
+    const HandlerEnvironment environment{.self = self_, .now = now, .wall_clock = wall_clock};
     Random random(1);
-    Context<P> context(moment, random, effects);
+    Context<P> context(environment, random, effects);
     one(context);
   }
 

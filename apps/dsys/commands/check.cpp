@@ -478,11 +478,11 @@ int check_command(const problem::Problem& problem, const Words& words) {
   choose_seeds_or_searches(parser, options);
   if (each_verdict) options.verdicts = narration::VerdictForm::each;
   options.run = run.options();
-  options.seeds = parse_whole("--seeds", seeds, 1, 1'000'000'000);
-  options.first_seed = parse_whole("--seed", first, 0, seed_max - options.seeds);
+  options.seeds = parse_integer("--seeds", seeds, 1, 1'000'000'000);
+  options.first_seed = parse_integer("--seed", first, 0, seed_max - options.seeds);
   options.jobs = jobs_of(jobs);
   options.limits.jobs = options.jobs;
-  options.limits.memory = parse_whole("--memory", memory, 1, 1'000'000) * 1'000'000;
+  options.limits.memory = parse_integer("--memory", memory, 1, 1'000'000) * 1'000'000;
   const problem::Problem checked = with_scenario_file(problem, options.scenario);
   return finished(terminal, pictures.are_wanted()
                                 ? check_and_draw(checked, options, pictures, terminal)

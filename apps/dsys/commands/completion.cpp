@@ -94,7 +94,7 @@ void offer_players(const problem::Problem& problem, Offers& offers) {
 void offer_sections(const problem::Problem& problem, Offers& offers) {
   Words earlier;
   for (const terminal::Section& section : terminal::sections_of(problem.reading)) {
-    const std::string head = in_small_letters(section.head);
+    const std::string head = to_lower(section.head);
     std::size_t end = head.find_first_of(" ,:");
     const auto begins_alike = [&](const std::string& other) {
       return other.starts_with(head.substr(0, end));

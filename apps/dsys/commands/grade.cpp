@@ -89,7 +89,7 @@ struct ClassWords {
     }
     if (folders.empty()) options.folders = {"."};
     options.time_limit =
-        1s * static_cast<std::int64_t>(parse_whole("--time-limit", time_limit, 1, 1'000'000));
+        1s * static_cast<std::int64_t>(parse_integer("--time-limit", time_limit, 1, 1'000'000));
     std::vector<std::string_view> kinds;
     for (const SandboxKind sandbox_kind :
          {SandboxKind::namespaces, SandboxKind::landlock, SandboxKind::none}) {
@@ -136,9 +136,9 @@ struct GradeWords {
     }
     if (!stage.empty()) {
       options.stage =
-          static_cast<unsigned>(parse_whole("--stage", stage, 1, problem.rubric.stages.size()));
+          static_cast<unsigned>(parse_integer("--stage", stage, 1, problem.rubric.stages.size()));
     }
-    options.pass = static_cast<unsigned>(parse_whole("--pass", pass, 0, 100));
+    options.pass = static_cast<unsigned>(parse_integer("--pass", pass, 0, 100));
     options.jobs = jobs_of(jobs);
   }
 };

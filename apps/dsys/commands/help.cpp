@@ -177,17 +177,18 @@ latest of that type; a deed is left out if there is none. The types are in
 // Says what fields take, and remembers the structs that it has only named.
 class ShapeTeller {
  public:
-  std::string of_fields(const std::vector<Field>& fields, const void* standard) {
+  std::string of_fields(const std::vector<Field>& fields, const void* default_value) {
     std::vector<std::string> told;
     told.reserve(fields.size());
     for (const Field& one : fields) {
-      told.push_back(fmt::format("{}={}", one.name, of_value(*one.type, part_of(standard, one))));
+      told.push_back(
+          fmt::format("{}={}", one.name, of_value(*one.type, part_of(default_value, one))));
     }
     return fmt::format("{}", fmt::join(told, " "));
   }
 
   // By the value that it has if nothing is said; without one, by its kind.
-  std::string of_value(const Type& type, const void* standard) {
+  std::string of_value(const Type& type, const void* default_value) {
     if (type.kind == TypeKind::list)
       return fmt::format("[{}...]", of_value(*type.element, nullptr));
     if (type.kind == TypeKind::optional) return "none|" + of_value(*type.element, nullptr);
@@ -197,7 +198,7 @@ class ShapeTeller {
     }
     if (type.kind == TypeKind::node) return "NODE";
     std::string text;
-    if (standard != nullptr) append_text(text, {&type, standard});
+    if (default_value != nullptr) append_text(text, {&type, default_value});
     const std::string usual = text;
     for (const Enumerator& one : type.enumerators) {
       if (one.name != usual) text.append(text.empty() ? "" : "|").append(one.name);
@@ -225,7 +226,7 @@ void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes,
   if (word.type != nullptr) {
     const Type& type = word.type();
     rest = type.kind == TypeKind::structure
-               ? shapes.of_fields(word.form.fields_of(type), type.standard)
+               ? shapes.of_fields(word.form.fields_of(type), type.default_value)
                : shapes.of_value(type, nullptr);
   }
   terminal.line();
@@ -233,7 +234,7 @@ void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes,
   terminal.paragraph(word.what, 4);
   while (const Type* const type = shapes.next_struct()) {
     terminal.labelled(fmt::format("    {}: ", type->name),
-                      shapes.of_fields(type->fields, type->standard));
+                      shapes.of_fields(type->fields, type->default_value));
   }
 }
 

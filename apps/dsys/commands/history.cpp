@@ -91,7 +91,7 @@ void parse_with_file(OptionParser& parser, const std::string& command, const Wor
                     "MiB that it takes before it gives up; else 3072,\n"
                     "or 3/4 of a smaller machine or container");
   parser.parse(command, words);
-  options.memory = parse_whole("--memory", memory, 1, 1'000'000);
+  options.memory = parse_integer("--memory", memory, 1, 1'000'000);
   // A search that does not end soon hardly ever does, so only the user makes it longer.
   const bool is_named = parser.count("--memory") > 0;
   options.search_memory =

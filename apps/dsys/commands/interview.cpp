@@ -257,9 +257,9 @@ InterviewOptions interview_options(std::string_view about, const std::string& na
   parser.add_flag("--json", options.json, "one JSON document; with --answers");
   parser.parse(name, words);
   if (!level.empty()) {
-    options.level = chosen_row("--level", in_small_letters(level), interview::levels,
-                               &interview::LevelName::name)
-                        .level;
+    options.level =
+        chosen_row("--level", to_lower(level), interview::levels, &interview::LevelName::name)
+            .level;
   }
   if (!step.empty()) options.step = &interview::part_named("--step", step);
   if (options.sheet && (options.json || !options.answers.empty() || !options.save.empty())) {

@@ -99,9 +99,9 @@ int plan_command(std::span<const PlannedProblem> problems, const Words& words) {
   parser.add_flag("--json", json, "one JSON document");
   parser.parse("dsys plan", words);
   if (days.empty()) throw UsageError("plan: say how many evenings are left, as in `dsys plan 3`");
-  time.evenings = static_cast<unsigned>(parse_whole("DAYS", days, 1, 90));
-  time.minutes =
-      static_cast<unsigned>(parse_whole("--minutes", minutes, interview::evening_minutes_min, 600));
+  time.evenings = static_cast<unsigned>(parse_integer("DAYS", days, 1, 90));
+  time.minutes = static_cast<unsigned>(
+      parse_integer("--minutes", minutes, interview::evening_minutes_min, 600));
   std::erase_if(wanted, [](const std::string& word) {
     return word.starts_with("day") || word.starts_with("evening");
   });

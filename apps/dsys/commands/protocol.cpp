@@ -20,7 +20,7 @@ namespace {
 Json field_json(const node_protocol::FieldType& field) {
   return {{"name", field.name},
           {"type", node_protocol::text_of(*field.holds)},
-          {"default", Json::raw(field.standard)}};
+          {"default", Json::raw(field.default_value)}};
 }
 
 Json type_json(const node_protocol::NamedType& type) {
@@ -42,7 +42,7 @@ void print_type(const node_protocol::NamedType& type, terminal::Terminal& termin
   for (const node_protocol::FieldType& field : type.fields) {
     terminal.labelled(
         fmt::format("    {:<{}}  ", field.name, width),
-        fmt::format("{}, default {}", node_protocol::text_of(*field.holds), field.standard));
+        fmt::format("{}, default {}", node_protocol::text_of(*field.holds), field.default_value));
   }
 }
 

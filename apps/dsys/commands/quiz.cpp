@@ -126,7 +126,7 @@ std::vector<const Card*> drawn(const Deck& deck, const QuizOptions& options) {
   }
   if (!options.seed) put_by_turn(cards);
   if (!options.count.empty()) {
-    cards.resize(parse_whole("--count", options.count, 1, cards.size()));
+    cards.resize(parse_integer("--count", options.count, 1, cards.size()));
   }
   return cards;
 }
@@ -488,7 +488,7 @@ QuizRequest quiz_request(const std::string& about, const std::string& name, cons
   parser.add_flag("--json", options.json, "one JSON document; with --answers");
   parser.parse(name, words);
   if (!answers.empty()) options.answers = answers;
-  if (parser.count("--seed") > 0) options.seed = parse_whole("--seed", seed, 0, seed_max);
+  if (parser.count("--seed") > 0) options.seed = parse_integer("--seed", seed, 0, seed_max);
   const bool asks = options.answers || options.seed || !options.count.empty();
   if (!anki.empty() && (asks || options.list || options.json)) {
     throw UsageError("--anki: writes all questions; it goes with no other option");

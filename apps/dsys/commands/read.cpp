@@ -34,11 +34,10 @@ struct ReadOptions {
 std::span<const terminal::Section> section_named(std::string_view name,
                                                  std::span<const terminal::Section> sections,
                                                  const problem::Problem& problem) {
-  const std::string wanted = in_small_letters(name);
-  const auto found =
-      std::find_if(sections.begin(), sections.end(), [&](const terminal::Section& section) {
-        return in_small_letters(section.head).starts_with(wanted);
-      });
+  const std::string wanted = to_lower(name);
+  const auto found = std::find_if(
+      sections.begin(), sections.end(),
+      [&](const terminal::Section& section) { return to_lower(section.head).starts_with(wanted); });
   if (found != sections.end()) return {found, 1};
   std::string heads;
   for (const terminal::Section& section : sections) {

@@ -1,8 +1,8 @@
 #include "common/formats/table/layout.hpp"
 
 #include "common/core/error.hpp"
-#include "common/formats/table/sample.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/table/sample.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -38,12 +38,12 @@ bool has_number(const Row& row) {
 }
 
 // Whether the field shows that it is a value of this column. Of a key nothing does.
-bool is_value_of(Column column, std::string_view field, const Wish& wish) {
+bool is_value_of(Column column, std::string_view field, const LayoutRequest& request) {
   if (column == Column::key || column == Column::ignored) return false;
   if (column == Column::time) return std::any_of(field.begin(), field.end(), is_digit);
   if (column != Column::operation) return is_numeric(field);
   return operation_called(field) ||
-         std::count(wish.operations.begin(), wish.operations.end(), plain_name(field)) > 0;
+         std::count(request.operations.begin(), request.operations.end(), plain_name(field)) > 0;
 }
 
 // --- A head ---
@@ -124,7 +124,7 @@ Head head_of(const std::vector<Sample>& samples) {
 }
 
 // A column's own name goes before its synonyms, and a `type` of images is no operation.
-Column column_at(const Head& head, std::size_t place, const Wish& wish) {
+Column column_at(const Head& head, std::size_t place, const LayoutRequest& request) {
   const std::vector<std::string>& names = head.row->fields;
   const Column column = column_called(names[place]);
   const auto is_own = [&](const std::string& name) {
@@ -136,18 +136,18 @@ Column column_at(const Head& head, std::size_t place, const Wish& wish) {
   const auto fits = [&](const Row& row) {
     const bool may_be_data_type =
         plain_name(names[place]) == "type" && plain_name(row.field(place)) == "set";
-    return !may_be_data_type && is_value_of(column, row.field(place), wish);
+    return !may_be_data_type && is_value_of(column, row.field(place), request);
   };
   return rows_that(head.sample->below(head.row->number), fits) > 0 ? column : Column::ignored;
 }
 
-Layout layout_by_head(const Head& head, const Wish& wish) {
+Layout layout_by_head(const Head& head, const LayoutRequest& request) {
   Layout layout{.separator = head.sample->separator,
-                .columns = wish.columns,
+                .columns = request.columns,
                 .names = head.row->fields,
                 .lines_above = head.row->number};
-  for (std::size_t i = 0; wish.columns.empty() && i < layout.names.size(); ++i) {
-    layout.columns.push_back(column_at(head, i, wish));
+  for (std::size_t i = 0; request.columns.empty() && i < layout.names.size(); ++i) {
+    layout.columns.push_back(column_at(head, i, request));
   }
   layout.columns.resize(std::max(layout.columns.size(), head.row->width), Column::ignored);
   layout.names.resize(layout.columns.size());
@@ -200,12 +200,12 @@ bool is_surely_table(const Sample& sample, Use use) {
 }
 
 // Else it is a title, or a head in unknown words.
-bool is_data(const Row& row, const Layout& layout, const Wish& wish) {
+bool is_data(const Row& row, const Layout& layout, const LayoutRequest& request) {
   std::size_t values = 0;
   bool has_name = false;
   for (std::size_t i = 0; i < layout.columns.size(); ++i) {
     const Column column = layout.columns[i];
-    values += is_value_of(column, row.field(i), wish) ? 1 : 0;
+    values += is_value_of(column, row.field(i), request) ? 1 : 0;
     if (column == Column::ignored || row.field(i).empty()) continue;
     const bool takes_words = column == Column::key || column == Column::operation;
     has_name = has_name || !takes_words || column_called(row.field(i)) == column;
@@ -214,36 +214,36 @@ bool is_data(const Row& row, const Layout& layout, const Wish& wish) {
 }
 
 // If no row fits, none is passed over: the first one is then refused for what it lacks.
-Layout with_title(Layout layout, const Sample& sample, const Wish& wish) {
+Layout with_title(Layout layout, const Sample& sample, const LayoutRequest& request) {
   const Rows rows = Rows(sample.rows).first(std::min(title_max, sample.rows.size()));
   const bool has_numbers = layout.columns.size() > 1 && most_rows(sample.rows, has_number);
   const auto first = std::find_if(rows.begin(), rows.end(), [&](const Row& row) {
     const bool is_all_names = has_numbers && !layout.has(Column::operation) &&
                               std::none_of(row.line.begin(), row.line.end(), is_digit);
-    return !is_all_names && is_data(row, layout, wish);
+    return !is_all_names && is_data(row, layout, request);
   });
   layout.lines_above = first == rows.end() ? 0 : first->number - 1;
   return layout;
 }
 
 // The separator is the first with which most rows fit; better, with no field left over.
-Layout layout_by_wish(const std::vector<Sample>& samples, const Wish& wish) {
+Layout requested_layout(const std::vector<Sample>& samples, const LayoutRequest& request) {
   const Sample* best = &samples.front();
   int best_fit = 0;
   for (const Sample& sample : samples) {
-    const Layout layout{.separator = sample.separator, .columns = wish.columns};
-    if (wish.columns.size() == 1 && !is_surely_table(sample, Use::requests)) continue;
+    const Layout layout{.separator = sample.separator, .columns = request.columns};
+    if (request.columns.size() == 1 && !is_surely_table(sample, Use::requests)) continue;
     const auto is_wide = [](const Row& row) { return row.width > 1; };
-    const auto fits = [&](const Row& row) { return is_wide(row) && is_data(row, layout, wish); };
-    const auto is_exact = [&](const Row& row) { return row.width == wish.columns.size(); };
+    const auto fits = [&](const Row& row) { return is_wide(row) && is_data(row, layout, request); };
+    const auto is_exact = [&](const Row& row) { return row.width == request.columns.size(); };
     const int fit = (most_rows(sample.rows, fits) ? 4 : 0) +
                     (most_rows(sample.rows, is_exact) ? 2 : 0) +
                     (most_rows(sample.rows, is_wide) ? 1 : 0);
     if (fit > best_fit) best = &sample;
     best_fit = std::max(best_fit, fit);
   }
-  if (best->underlined) return layout_by_head({best, &best->rows[*best->underlined]}, wish);
-  return with_title({.separator = best->separator, .columns = wish.columns}, *best, wish);
+  if (best->underlined) return layout_by_head({best, &best->rows[*best->underlined]}, request);
+  return with_title({.separator = best->separator, .columns = request.columns}, *best, request);
 }
 
 struct Published {
@@ -341,18 +341,20 @@ Layout layout_of_list(const Sample& sample) {
           .doubtful_head = only_first(is_plain_word) ? first.fields[0] : ""};
 }
 
-Layout layout_by_shape(const std::vector<Sample>& samples, const Wish& wish, const Input& input) {
+Layout layout_by_shape(const std::vector<Sample>& samples, const LayoutRequest& request,
+                       const Input& input) {
   for (const Sample& sample : samples) {
     for (const Published& kind : published) {
       if (!is_of_kind(sample, kind)) continue;
       return with_title({.separator = sample.separator,
                          .columns = columns_named(kind.columns),
                          .maker = kind.maker},
-                        sample, wish);
+                        sample, request);
     }
   }
   for (const Sample& sample : samples) {
-    const bool is_table = wish.separator ? has_columns(sample) : is_surely_table(sample, wish.use);
+    const bool is_table =
+        request.separator ? has_columns(sample) : is_surely_table(sample, request.use);
     if (is_table) refuse_nameless(sample, input);
   }
   Layout list = layout_of_list(sample_of(input.ahead(), no_separator));
@@ -377,21 +379,22 @@ Layout for_use(Layout layout, Use use) {
   return layout;
 }
 
-Layout layout_by_samples(const std::vector<Sample>& samples, const Input& input, const Wish& wish,
-                         const Layout* before) {
+Layout layout_by_samples(const std::vector<Sample>& samples, const Input& input,
+                         const LayoutRequest& request, const Layout* before) {
   const Head head = head_of(samples);
-  if (!wish.columns.empty()) {
-    return for_use(head.known > 1 ? layout_by_head(head, wish) : layout_by_wish(samples, wish),
-                   wish.use);
+  if (!request.columns.empty()) {
+    return for_use(
+        head.known > 1 ? layout_by_head(head, request) : requested_layout(samples, request),
+        request.use);
   }
   refuse_json(input);
   if (head.known > 0) {
-    Layout layout = for_use(layout_by_head(head, wish), wish.use);
+    Layout layout = for_use(layout_by_head(head, request), request.use);
     refuse_rival_names(layout, input);
     return layout;
   }
   if (before == nullptr || before->names.size() < 2) {
-    return for_use(layout_by_shape(samples, wish, input), wish.use);
+    return for_use(layout_by_shape(samples, request, input), request.use);
   }
   return {.separator = before->separator, .columns = before->columns, .names = before->names};
 }
@@ -411,10 +414,10 @@ std::size_t Layout::fields_min() const {
   return static_cast<std::size_t>(columns.rend() - last);
 }
 
-Layout layout_of(const Input& input, const Wish& wish, const Layout* before) {
-  if (wish.separator == no_separator) return {};
-  const std::vector<Sample> samples = samples_of(input.ahead(), wish.separator);
-  Layout layout = layout_by_samples(samples, input, wish, before);
+Layout layout_of(const Input& input, const LayoutRequest& request, const Layout* before) {
+  if (request.separator == no_separator) return {};
+  const std::vector<Sample> samples = samples_of(input.ahead(), request.separator);
+  Layout layout = layout_by_samples(samples, input, request, before);
   layout.has_frame = samples.front().has_frame;
   return layout;
 }

@@ -21,7 +21,7 @@ namespace dsys::table {
 
 enum class Use : std::uint8_t { requests, keys };  // for keys all other columns are left out
 
-struct Wish {
+struct LayoutRequest {
   Use use = Use::requests;
   std::vector<Column> columns{};
   std::optional<char> separator{};  // no_separator: every line is a key, whatever it looks like
@@ -45,6 +45,6 @@ struct Layout {
 
 // Looks ahead, and uses nothing up. `before` may be null. Throws UsageError that names the option
 // which decides.
-Layout layout_of(const Input& input, const Wish& wish, const Layout* before);
+Layout layout_of(const Input& input, const LayoutRequest& request, const Layout* before);
 
 }  // namespace dsys::table

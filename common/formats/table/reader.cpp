@@ -39,10 +39,10 @@ std::string taken_text(const Layout& layout) {
 
 }  // namespace
 
-Reader::Reader(Input& input, const Wish& wish, const Layout* before)
-    : input_(input), is_literal_(wish.separator == no_separator) {
+Reader::Reader(Input& input, const LayoutRequest& request, const Layout* before)
+    : input_(input), is_literal_(request.separator == no_separator) {
   input.begin_text();
-  layout_ = layout_of(input, wish, before);
+  layout_ = layout_of(input, request, before);
   fields_min_ = layout_.fields_min();
   for (std::size_t i = 0; i < layout_.columns.size(); ++i) {
     if (layout_.columns[i] == Column::key) key_places_.push_back(i);

@@ -25,7 +25,7 @@ class Reader {
  public:
   // `before` is the layout of the file before: a piece without a head has the same. Throws
   // UsageError that names the file and the line, as does `next`.
-  Reader(Input& input, const Wish& wish, const Layout* before = nullptr);
+  Reader(Input& input, const LayoutRequest& request, const Layout* before = nullptr);
 
   [[gnu::always_inline]] bool next() {  // false at the end
     for (std::string_view line; input_.next_line(line);) {

@@ -22,7 +22,7 @@ namespace dsys::history {
 namespace {
 
 // Also as 3.0, or as 3M, which is how Clojure prints a decimal of a database.
-std::int64_t amount_in(const HistoryLine& line, const std::optional<Datum>& value) {
+std::int64_t amount_in(const HistoryLine& line, const std::optional<JsonView>& value) {
   std::int64_t number = 0;
   const std::string text = value ? value->text() : "";
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -171,15 +171,15 @@ class BankTallier final : public Tallier {
 
   void end(std::size_t /*ticket*/, const RecordRange& records, const HistoryLine& line) override {
     if (line.f != "read" || line.type != LineType::ok) return;
-    if (!line.value || !(line.value->kind() == DatumKind::map || line.value->is_null())) {
+    if (!line.value || !(line.value->kind() == JsonKind::map || line.value->is_null())) {
       line.refuse(R"("value" of a read must be a map from accounts to balances)");
     }
     tally_.lack = {};
     std::int64_t total = 0;
     bool has_total = true;
     for (auto at = line.value->begin(); at != line.value->end(); ++at) {
-      const Datum account = *at;
-      const Datum balance = *++at;
+      const JsonView account = *at;
+      const JsonView balance = *++at;
       const std::int64_t amount = balance.is_null() ? 0 : amount_in(line, balance);
       add_amount(total, amount, line);
       has_total = has_total && !balance.is_null();
@@ -239,7 +239,7 @@ std::unique_ptr<HistoryJudge> bank_judge(const JudgeSetting& setting) {
   std::optional<std::int64_t> total;
   if (!setting.options.initial.empty()) {
     total = static_cast<std::int64_t>(
-        parse_whole("--initial", setting.options.initial, 0, std::uint64_t{1} << 62U));
+        parse_integer("--initial", setting.options.initial, 0, std::uint64_t{1} << 62U));
   }
   return tally_judge(setting, [&setting, total](Names& names) {
     return std::make_unique<BankTallier>(setting, names, total);

@@ -36,9 +36,9 @@ bool has_steps(const HistoryLine& line) {
   return line.f == "send" || line.f == "poll" || line.f == "txn";
 }
 
-Datum steps_of(const HistoryLine& line) {
+JsonView steps_of(const HistoryLine& line) {
   if (!line.value || !line.value->is_list()) refuse_steps(line);
-  for (const Datum step : *line.value) {
+  for (const JsonView step : *line.value) {
     const bool is_step = step.is_list() && step.size() >= 1 && step.size() <= 3 &&
                          step[0].word() == (step.size() == 3 ? "send" : "poll");
     if (!is_step) refuse_steps(line);
@@ -90,11 +90,11 @@ class KafkaTallier final : public Tallier {
     std::uint32_t message = 0;
   };
 
-  std::uint32_t key_of(const Datum& key);
+  std::uint32_t key_of(const JsonView& key);
   void assign(Client& client, const HistoryLine& line);
   void take_steps(Client& client, const std::vector<Sent>& sends, const RecordRange& records,
                   const HistoryLine& line);
-  void take_poll(Client& client, const Datum& logs, const RecordRange& records,
+  void take_poll(Client& client, const JsonView& logs, const RecordRange& records,
                  const HistoryLine& line);
   void place(const Sent& what, const Position& at);
   std::optional<Position> advance(std::map<std::uint32_t, Position>& positions,
@@ -119,17 +119,17 @@ class KafkaTallier final : public Tallier {
 // --- Reading ---
 
 // In JSON the log 7 of a send is "7" in the map of a poll.
-std::uint32_t KafkaTallier::key_of(const Datum& key) {
+std::uint32_t KafkaTallier::key_of(const JsonView& key) {
   const std::string written = key.text();
-  return names().number_of(key.kind() == DatumKind::name ? key.word()
-                                                         : Names::without_quotes(written));
+  return names().number_of(key.kind() == JsonKind::name ? key.word()
+                                                        : Names::without_quotes(written));
 }
 
 std::size_t KafkaTallier::begin(const HistoryLine& line) {
   has_commits_ = has_commits_ || line.f.ends_with("offsets");
   if (!has_steps(line)) return 0;
   std::vector<Sent>& sends = open_[line.record];
-  for (const Datum step : steps_of(line)) {
+  for (const JsonView step : steps_of(line)) {
     if (step.size() != 3) continue;
     const bool has_offset = line.type != LineType::invoke && is_pair(step[2]);
     sends.push_back({key_of(step[1]), names().number_of(has_offset ? step[2][1] : step[2])});
@@ -164,23 +164,23 @@ void KafkaTallier::assign(Client& client, const HistoryLine& line) {
   if (line.type == LineType::fail) return;
   client = {.is_subscribed = line.f == "subscribe"};
   if (!line.is_final || !line.value) return;
-  for (const Datum key : *line.value) client.rewound.push_back(key_of(key));
+  for (const JsonView key : *line.value) client.rewound.push_back(key_of(key));
 }
 
 void KafkaTallier::take_steps(Client& client, const std::vector<Sent>& sends,
                               const RecordRange& records, const HistoryLine& line) {
   auto next = sends.begin();
-  for (const Datum step : steps_of(line)) {
+  for (const JsonView step : steps_of(line)) {
     if (step.size() == 2) take_poll(client, step[1], records, line);
     if (step.size() != 3) continue;
     if (next == sends.end() || next->key != key_of(step[1])) refuse_steps(line);
     const Sent sent = *next++;
     logs_[sent.key].messages[sent.message].acknowledged = records;
-    const Datum answer = step[2];
+    const JsonView answer = step[2];
     const bool has_offset = is_pair(answer) && names().number_of(answer[1]) == sent.message;
     if (!has_offset && names().number_of(answer) != sent.message) refuse_steps(line);
     if (!has_offset || answer[0].is_null()) continue;
-    const auto offset = answer[0].whole_number();
+    const auto offset = answer[0].integer();
     if (!offset) refuse_steps(line);
     place(sent, {*offset, records});
     advance(client.sent, "nonmonotonic send", sent.key, {*offset, records});
@@ -188,17 +188,17 @@ void KafkaTallier::take_steps(Client& client, const std::vector<Sent>& sends,
   if (next != sends.end()) refuse_steps(line);
 }
 
-void KafkaTallier::take_poll(Client& client, const Datum& logs, const RecordRange& records,
+void KafkaTallier::take_poll(Client& client, const JsonView& logs, const RecordRange& records,
                              const HistoryLine& line) {
-  if (logs.kind() != DatumKind::map && !logs.is_null()) refuse_steps(line);
+  if (logs.kind() != JsonKind::map && !logs.is_null()) refuse_steps(line);
   for (const std::uint32_t key : client.rewound) logs_[key].final_poll = records;
   for (auto at = logs.begin(); at != logs.end(); ++at) {
     const std::uint32_t key = key_of(*at);
-    const Datum entries = *++at;
+    const JsonView entries = *++at;
     if (!entries.is_list() && !entries.is_null()) refuse_steps(line);
     Log& log = logs_[key];
-    for (const Datum entry : entries) {
-      const auto offset = is_pair(entry) ? entry[0].whole_number() : std::nullopt;
+    for (const JsonView entry : entries) {
+      const auto offset = is_pair(entry) ? entry[0].integer() : std::nullopt;
       if (!offset) refuse_steps(line);
       const Position here{*offset, records};
       const std::uint32_t message = names().number_of(entry[1]);

@@ -107,7 +107,7 @@ class SetTallier final : public Tallier {
     }
     reads_.push_back(records);
     std::size_t size = 0;
-    for (const Datum one : *line.value) {
+    for (const JsonView one : *line.value) {
       const std::uint32_t name = names().number_of(one);
       Element& element = elements_[name];
       if (element.seen.last == records.last) {
@@ -208,7 +208,7 @@ class TotalQueueTallier final : public Tallier {
     if (!line.value) line.refuse(R"("value" must be what was dequeued; null if that is nothing)");
     if (line.f != "drain" || line.value->is_null()) return take(*line.value, records);
     if (!line.value->is_list()) line.refuse(R"("value" of a drain must be a list)");
-    for (const Datum one : *line.value) take(one, records);
+    for (const JsonView one : *line.value) take(one, records);
   }
 
   Tally tally() override {
@@ -253,7 +253,7 @@ class TotalQueueTallier final : public Tallier {
     RecordRange dequeue;
   };
 
-  void take(const Datum& value, const RecordRange& records) {
+  void take(const JsonView& value, const RecordRange& records) {
     if (value.is_null()) return;
     Traffic& traffic = traffic_[names().number_of(value)];
     ++traffic.dequeued;

@@ -41,7 +41,7 @@ class Names {
     numbers_.emplace(texts_.back(), number);
     return number;
   }
-  std::uint32_t number_of(const Datum& datum) { return number_of(datum.text(room_)); }
+  std::uint32_t number_of(const JsonView& view) { return number_of(view.text(room_)); }
   const std::string& text(std::uint32_t number) const { return texts_[number]; }
   const std::string& text(Value value) const { return text(static_cast<std::uint32_t>(value)); }
 

@@ -13,23 +13,23 @@ namespace {
 using namespace std::string_view_literals;
 
 struct Members {
-  std::optional<Datum> process;
-  std::optional<Datum> type;
-  std::optional<Datum> f;
+  std::optional<JsonView> process;
+  std::optional<JsonView> type;
+  std::optional<JsonView> f;
 };
 
-Members take_members(const Datum& record, HistoryLine& line) {
+Members take_members(const JsonView& record, HistoryLine& line) {
   Members members;
   for (auto at = record.begin(); at != record.end(); ++at) {
     const std::string_view name = (*at).word();
     ++at;
-    std::optional<Datum>* const member = name == "f"sv         ? &members.f
-                                         : name == "type"sv    ? &members.type
-                                         : name == "process"sv ? &members.process
-                                         : name == "value"sv   ? &line.value
-                                         : name == "time"sv    ? &line.time
-                                         : name == "key"sv     ? &line.key
-                                                               : nullptr;
+    std::optional<JsonView>* const member = name == "f"sv         ? &members.f
+                                            : name == "type"sv    ? &members.type
+                                            : name == "process"sv ? &members.process
+                                            : name == "value"sv   ? &line.value
+                                            : name == "time"sv    ? &line.time
+                                            : name == "key"sv     ? &line.key
+                                                                  : nullptr;
     if (member != nullptr) {
       if (*member) {
         const bool replaces_stamp = member == &line.time && std::exchange(line.is_stamped, false);
@@ -48,7 +48,7 @@ Members take_members(const Datum& record, HistoryLine& line) {
   return members;
 }
 
-LineType type_of(const HistoryLine& line, const std::optional<Datum>& type) {
+LineType type_of(const HistoryLine& line, const std::optional<JsonView>& type) {
   const std::string_view word = type ? type->word() : std::string_view();
   if (word == "invoke"sv) return LineType::invoke;
   if (word == "ok"sv) return LineType::ok;
@@ -58,13 +58,13 @@ LineType type_of(const HistoryLine& line, const std::optional<Datum>& type) {
 }
 
 // None for the nemesis.
-std::optional<std::uint64_t> process_of(const std::optional<Datum>& asker, Origins& origins) {
+std::optional<std::uint64_t> process_of(const std::optional<JsonView>& asker, Origins& origins) {
   if (!asker || asker->is_null()) return no_process;
-  const auto number = asker->whole_number();
+  const auto number = asker->integer();
   if (number && *number >= 0) return static_cast<std::uint64_t>(*number);
   const std::string_view word = asker->word();
   if (word == "nemesis"sv) return std::nullopt;
-  if (asker->kind() == DatumKind::text) return origins.process_named(asker->unescaped());
+  if (asker->kind() == JsonKind::text) return origins.process_named(asker->unescaped());
   return origins.process_named(word.empty() ? asker->text() : std::string(word));
 }
 

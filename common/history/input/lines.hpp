@@ -23,9 +23,9 @@ struct HistoryLine {
   bool has_index = false;   // whoever recorded it gave it a number
   bool is_stamped = false;  // its time stands under "timestamp"
   std::string_view f;       // what was asked for; may be empty
-  std::optional<Datum> key;
-  std::optional<Datum> value;
-  std::optional<Datum> time;
+  std::optional<JsonView> key;
+  std::optional<JsonView> value;
+  std::optional<JsonView> time;
 
   bool has_value() const { return value && !value->is_null(); }
 
@@ -37,8 +37,8 @@ struct HistoryLine {
 // UsageError.
 bool read_history_line(RecordReader& reader, HistoryLine& line);
 
-inline bool is_pair(const Datum& datum) {
-  return datum.kind() == DatumKind::list && datum.size() == 2;
+inline bool is_pair(const JsonView& view) {
+  return view.kind() == JsonKind::list && view.size() == 2;
 }
 
 }  // namespace dsys::history

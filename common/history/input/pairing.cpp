@@ -79,7 +79,7 @@ bool Pairing::is_bare_read(const HistoryLine& line) const {
 }
 
 bool Pairing::shows_key(const HistoryLine& line) const {
-  const Datum value = (*line.value)[1];
+  const JsonView value = (*line.value)[1];
   if (!model_.has_free_values) {
     // Two steps of a transaction are a pair too, and so are two logs that are assigned.
     const bool is_number_meant = line.f == "add" || line.f == "read";

@@ -128,7 +128,7 @@ void RecordReader::begin() {
     fill(2 * rest().size());
   }
   if (!syntax_) syntax_ = syntax_of(rest()).value_or(Syntax::json);
-  reader_ = DatumReader(*syntax_);
+  reader_ = JsonReader(*syntax_);
   const bool has_returns_only =
       rest().find('\n') == std::string_view::npos && rest().find('\r') < rest().size() - 1;
   if (has_returns_only) line_end_ = '\r';
@@ -217,11 +217,11 @@ void RecordReader::refuse_value() const {
 void RecordReader::read_value() {
   while (true) {
     switch (reader_.read(rest(), at_end_)) {
-      case DatumReader::Found::whole:
+      case JsonReader::Found::whole:
         return;
-      case DatumReader::Found::fault:
+      case JsonReader::Found::fault:
         refuse_value();
-      case DatumReader::Found::unfinished:
+      case JsonReader::Found::unfinished:
         if (rest().size() > record_max_) {
           refuse(
               fmt::format("has an operation of more than {} KiB; unless a quote or a bracket is "
@@ -234,17 +234,17 @@ void RecordReader::read_value() {
   }
 }
 
-std::optional<Datum> RecordReader::next() {
+std::optional<JsonView> RecordReader::next() {
   if (!has_begun_) begin();
   pass(std::exchange(at_.given, 0));
   if (!pass_to_record()) return std::nullopt;
   origins_.add_record(++at_.record, at_.line);
   read_value();
   at_.given = reader_.length();
-  if (reader_.datum().kind() != DatumKind::map) {
+  if (reader_.view().kind() != JsonKind::map) {
     refuse(fmt::format("must be an operation such as {}", example_of(*syntax_)));
   }
-  return reader_.datum();
+  return reader_.view();
 }
 
 }  // namespace dsys::history

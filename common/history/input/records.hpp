@@ -31,7 +31,7 @@ class RecordReader {
   ~RecordReader();
 
   // A map, valid until the next is read; none at the end.
-  std::optional<Datum> next();
+  std::optional<JsonView> next();
 
   // A look ahead: the text from `hold` on is kept, and is read again after `rewind`.
   void hold() { held_ = at_; }
@@ -80,7 +80,7 @@ class RecordReader {
   char line_end_ = '\n';
   Cursor at_;
   std::optional<Cursor> held_;
-  DatumReader reader_{Syntax::json};
+  JsonReader reader_{Syntax::json};
 };
 
 }  // namespace dsys::history

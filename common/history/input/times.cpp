@@ -26,12 +26,12 @@ std::optional<RecordedTime> time_of_day(std::string text) {
 }
 
 // A number may be in quotes. Jepsen writes -1 where it has no time.
-std::optional<RecordedTime> time_in(const Datum& datum) {
-  if (const auto whole = datum.whole_number()) {
+std::optional<RecordedTime> time_in(const JsonView& view) {
+  if (const auto whole = view.integer()) {
     return *whole == -1 ? std::nullopt : std::optional(static_cast<RecordedTime>(*whole));
   }
-  if (const auto instant = datum.instant()) return static_cast<RecordedTime>(*instant);
-  const std::string text(datum.kind() == DatumKind::number ? datum.source() : datum.word());
+  if (const auto instant = view.instant()) return static_cast<RecordedTime>(*instant);
+  const std::string text(view.kind() == JsonKind::number ? view.source() : view.word());
   if (text.empty() || !is_digit(text.back())) return std::nullopt;
   char* end = nullptr;
   const RecordedTime time = std::strtold(text.c_str(), &end);
@@ -56,7 +56,7 @@ std::optional<RecordedTime> time_in(const Datum& datum) {
 void TimeCheck::take(const HistoryLine& line, Latest& of_process) {
   const auto time = time_in(*line.time);
   if (!time) {
-    const bool is_left_out = line.time->is_null() || line.time->whole_number() == -1;
+    const bool is_left_out = line.time->is_null() || line.time->integer() == -1;
     if (!is_left_out && first_unreadable_ == 0) first_unreadable_ = line.record;
     return;
   }
@@ -75,7 +75,7 @@ void TimeCheck::take(const HistoryLine& line, Latest& of_process) {
 std::vector<std::string> sorted_by_time(RecordReader& reader) {
   std::vector<std::pair<RecordedTime, std::string>> records;
   while (const auto record = reader.next()) {
-    std::optional<Datum> written;
+    std::optional<JsonView> written;
     for (auto at = record->begin(); at != record->end(); ++at) {
       const std::string_view name = (*at).word();
       ++at;

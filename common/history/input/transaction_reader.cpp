@@ -60,7 +60,7 @@ void TransactionReader::read_micros(const HistoryLine& line, std::uint32_t datab
   if (!line.value || !line.value->is_list())
     line.refuse(fmt::format("\"value\" must be {}", right));
   of_line_.clear();
-  for (const Datum one : *line.value) {
+  for (const JsonView one : *line.value) {
     const auto micro = micro_of(one, database);
     if (!micro) {
       line.refuse(fmt::format("{} in \"value\" is none of {}", short_text(one.text()), right));
@@ -70,25 +70,24 @@ void TransactionReader::read_micros(const HistoryLine& line, std::uint32_t datab
 }
 
 // A read has two elements where it begins, or null for the third.
-std::optional<TransactionReader::Micro> TransactionReader::micro_of(const Datum& datum,
+std::optional<TransactionReader::Micro> TransactionReader::micro_of(const JsonView& view,
                                                                     std::uint32_t database) {
-  if (!datum.is_list() || datum.size() < 2 || datum.size() > 3) return std::nullopt;
-  const Datum key = datum[1];
-  const std::string_view word = datum[0].word();
+  if (!view.is_list() || view.size() < 2 || view.size() > 3) return std::nullopt;
+  const JsonView key = view[1];
+  const std::string_view word = view[0].word();
   const bool is_write = is_list_ ? word == "append" : word == "w" || word == "write";
   if (key.is_null() || (!is_write && word != "r" && word != "read")) return std::nullopt;
   Micro micro{.first = values_.size(), .is_write = is_write};
   micro.key = database == 0
                   ? keys_.number_of(key)
                   : keys_.number_of(fmt::format("[{},{}]", databases_.text(database), key.text()));
-  if (datum.size() == 2 || datum[2].is_null())
-    return is_write ? std::nullopt : std::optional(micro);
-  const Datum value = datum[2];
+  if (view.size() == 2 || view[2].is_null()) return is_write ? std::nullopt : std::optional(micro);
+  const JsonView value = view[2];
   if (is_write || !is_list_) {
     values_.push_back(value_names_.number_of(value));
   } else {
     if (!value.is_list()) return std::nullopt;
-    for (const Datum element : value) values_.push_back(value_names_.number_of(element));
+    for (const JsonView element : value) values_.push_back(value_names_.number_of(element));
   }
   micro.count = static_cast<std::uint32_t>(values_.size() - micro.first);
   return micro;

@@ -47,7 +47,7 @@ class TransactionReader {
 
   std::uint32_t session_of(std::uint64_t process, std::uint32_t database);
   void read_micros(const HistoryLine& line, std::uint32_t database);
-  std::optional<Micro> micro_of(const Datum& datum, std::uint32_t database);
+  std::optional<Micro> micro_of(const JsonView& view, std::uint32_t database);
 
   bool is_list_;
   const Origins& origins_;

@@ -72,7 +72,7 @@ class ObjectJudge final : public HistoryJudge {
         throw UsageError("--initial is missing: how many permits the semaphore has, such as 2");
       }
       history_.permits =
-          static_cast<std::uint32_t>(parse_whole("--initial", options_.initial, 1, 1'000'000));
+          static_cast<std::uint32_t>(parse_integer("--initial", options_.initial, 1, 1'000'000));
     } else if (history_.object != ObjectModel::single_register) {
       refuse_initial(setting);
     } else if (!options_.initial.empty()) {
@@ -156,7 +156,7 @@ class ObjectJudge final : public HistoryJudge {
     return line.key ? history_.names.number_of(*line.key) : 0;
   }
 
-  Value value_of(const HistoryLine& line, const std::optional<Datum>& value,
+  Value value_of(const HistoryLine& line, const std::optional<JsonView>& value,
                  std::string_view what) {
     if (!value) line.refuse(fmt::format(R"("value" must be {}; null if that is nothing)", what));
     return Value{history_.names.number_of(*value)};
@@ -180,7 +180,7 @@ class ObjectJudge final : public HistoryJudge {
         break;
       }
       case Action::append:
-        if (!has_value || line.value->kind() != DatumKind::text) {
+        if (!has_value || line.value->kind() != JsonKind::text) {
           line.refuse(R"("value" of an append must be a text)");
         }
         call.value = Value{history_.names.number_of(*line.value)};
@@ -207,10 +207,10 @@ class ObjectJudge final : public HistoryJudge {
   }
 
   Value initial_value(const std::string& text) {
-    DatumReader reader(Syntax::json);
+    JsonReader reader(Syntax::json);
     const bool is_value =
-        reader.read(text, true) == DatumReader::Found::whole && reader.length() == text.size();
-    if (is_value) return Value{history_.names.number_of(reader.datum())};
+        reader.read(text, true) == JsonReader::Found::whole && reader.length() == text.size();
+    if (is_value) return Value{history_.names.number_of(reader.view())};
     throw UsageError(fmt::format("--initial {}: must be a JSON value such as 0, null or '\"text\"'",
                                  in_quotes(text)));
   }

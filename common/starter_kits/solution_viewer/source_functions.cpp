@@ -184,7 +184,7 @@ class FunctionFinder {
 }  // namespace
 
 std::string function_key(std::string_view name) {
-  std::string key = in_small_letters(name);
+  std::string key = to_lower(name);
   std::erase(key, '_');
   return key;
 }

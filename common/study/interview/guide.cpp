@@ -117,7 +117,7 @@ void add_line(Guide& guide, const WholeLine& line) {
 
 // Each word with a blank before it: Follow-ups is " follow ups".
 std::string spaced(std::string_view text) {
-  std::string words = " " + in_small_letters(text);
+  std::string words = " " + to_lower(text);
   std::replace(words.begin(), words.end(), '-', ' ');
   return words;
 }

@@ -349,7 +349,7 @@ class Interviewer {
 
   // In small letters.
   std::string reply(Cue cue, std::string_view prompt, std::size_t most = 0) {
-    std::string line = in_small_letters(candidate_.reply(
+    std::string line = to_lower(candidate_.reply(
         {.part = part_.form, .cue = cue, .prompt = std::string(prompt), .most = most}));
     if (asks_to_end(line)) throw Ended{};
     if (study::says_unknown(line)) line = word_to_pass;

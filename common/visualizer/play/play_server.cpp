@@ -29,7 +29,7 @@ bool is_same_origin(const net::HttpRequest& request, unsigned port) {
 net::HttpResponse route_play_request(const net::HttpRequest& request, unsigned port,
                                      const Site& site) {
   if (!is_same_origin(request, port)) return net::HttpResponse::error("403 Forbidden");
-  const std::string route = in_small_letters(request.method + " " + request.target);
+  const std::string route = to_lower(request.method + " " + request.target);
   if (route == "get /") return {.content_type = "text/html", .body = site.page()};
   if (route != "post /play") return net::HttpResponse::error("404 Not Found");
   return {.content_type = "application/json", .body = site.post(request.body)};

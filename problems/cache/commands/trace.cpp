@@ -55,8 +55,8 @@ Number number_at(std::string_view bytes, std::size_t place) {
   return mix(hash ^ short_word(text));
 }
 
-table::Wish wish_of(const TraceSource& source) {
-  table::Wish wish{.columns = source.columns, .separator = source.separator};
+table::LayoutRequest wish_of(const TraceSource& source) {
+  table::LayoutRequest wish{.columns = source.columns, .separator = source.separator};
   if (source.format == TraceFormat::keys) wish.separator = table::no_separator;
   for (const OperationWord& one : source.operations) wish.operations.push_back(one.word);
   return wish;

@@ -31,13 +31,14 @@ void write_trace(const OwnValues& values, bool json, terminal::Terminal& termina
   const std::string word = last_value(values, "KIND", "");
   const TraceText& kind = chosen_row("cache trace", word, all_made_traces(), &TraceText::name);
   const auto whole = [&](std::string_view name, std::string_view otherwise, std::uint64_t highest) {
-    return parse_whole(fmt::format("--{}", name), last_value(values, name, otherwise), 1, highest);
+    return parse_integer(fmt::format("--{}", name), last_value(values, name, otherwise), 1,
+                         highest);
   };
   const TraceWish wish{.requests = whole("requests", "1000000", 10'000'000'000),
                        .keys = static_cast<std::uint32_t>(whole("keys", "100000", 100'000'000)),
                        .skew = skew_of(last_value(values, "skew", "0.99")),
-                       .seed = parse_whole("--seed", last_value(values, "seed", "1"), 0,
-                                           std::numeric_limits<std::uint64_t>::max())};
+                       .seed = parse_integer("--seed", last_value(values, "seed", "1"), 0,
+                                             std::numeric_limits<std::uint64_t>::max())};
   constexpr std::size_t enough = 1U << 15U;
   const auto trace = kind.make(wish);
   std::string lines;

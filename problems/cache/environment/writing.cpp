@@ -12,7 +12,7 @@ void HandingApplication::on_start(CacheContext& context, std::span<const Record>
 }
 
 void HandingApplication::on_timer(CacheContext& context, const Timer& timer) {
-  give(application, context, timer);
+  dispatch(application, context, timer);
   hand_over(context);
 }
 
@@ -20,7 +20,7 @@ void HandingApplication::on_message(CacheContext& context, NodeId from, const Me
   const auto* const stored = message.as<Stored>();
   const bool is_told = stored != nullptr && from != application.config.database;
   if (!is_told) {
-    give(application, context, from, message);
+    dispatch(application, context, from, message);
     return hand_over(context);
   }
   // The cache has the row already: there is nothing to invalidate.

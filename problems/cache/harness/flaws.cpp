@@ -54,7 +54,7 @@ struct DeletesFirst {
   std::map<std::string, NodeId> owners{};     // as they were asked
   std::map<std::string, Version> versions{};  // the latest that it has seen
 
-  bool arrives(CacheContext& context, NodeId /*from*/, CacheProtocol::Message& message) {
+  bool on_receive(CacheContext& context, NodeId /*from*/, CacheProtocol::Message& message) {
     if (const auto* const reply = message.as<GetReply>()) {
       versions[reply->key] = std::max(versions[reply->key], reply->row.version);
     } else if (const auto* const stored = message.as<Stored>()) {
@@ -66,7 +66,7 @@ struct DeletesFirst {
     }
     return true;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     bool begins = false;
     for (const Effect& effect : effects) {
       const auto* const get = properties::sent_message<Get>(effect);
@@ -107,13 +107,13 @@ constexpr Rules reused_node{.must_forget = [](Tenure, Tenure) { return false; }}
 
 // Says that it is done, and tells the database in a moment.
 struct WritesBehind {
-  static bool arrives(CacheContext& context, NodeId from, CacheProtocol::Message& message) {
+  static bool on_receive(CacheContext& context, NodeId from, CacheProtocol::Message& message) {
     if (const auto* const write = message.as<WriteRequest>()) {
       context.send(from, WriteReply{write->request, 1});
     }
     return true;
   }
-  static void leaves(Effects& /*effects*/) {}
+  static void on_effects(Effects& /*effects*/) {}
 };
 
 // --- Too much at once ---
@@ -155,11 +155,11 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "Each cache writes values of its own into its own map: what a user reads depends on "
               "whom it asks, and the database is never asked.",
      .exposures = {{"CA-S8", "aside", 1}, {"CA-S1", "aside", 1}},
-     .bend = &invent},
+     .mutator = &invent},
     {.id = "cache.never-main",
      .story = "The program waits for workers that never end, so no request is ever answered.",
      .exposures = {{"CA-L4", "few", 1}},
-     .bend = &never_answer},
+     .mutator = &never_answer},
     {.id = "cache.no-bound",
      .story = "The size of the cache is a number in the program that nothing looks at: it grows "
               "until the memory is full.",
@@ -183,7 +183,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "cache.wall-clock-ttl",
      .story = "The end of a row is a date, and the date goes back by an hour.",
      .exposures = {{"CA-S5", "clock", 1}},
-     .detour = expire_by_the_date,
+     .interceptor = expire_by_the_date,
      .letter = properties::any_letter},
     {.id = "cache.lost-invalidate",
      .story = "Rows live until they are told to be invalid, and the message is lost.",
@@ -233,24 +233,24 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
          "old one in between.",
      .exposures = {{"CA-S1", "writers", 2}, {"CA-S2", "writers", 1}},
      .rules = &takes_all_fills,
-     .detour = behind<CacheProtocol, DeletesFirst>,
+     .interceptor = with_interceptor<CacheProtocol, DeletesFirst>,
      .decisions = 2},
     {.id = "cache.set-on-write",
      .story = "Writers put the new row into the cache, and two of them come there in another order "
               "than to the database.",
      .exposures = {{"CA-S2", "writers", 1}, {"CA-S1", "writers", 3}, {"CA-S14", "few-writes", 1}},
      .rules = &takes_all_fills,
-     .bend = &set_on_write,
+     .mutator = &set_on_write,
      .decisions = 2},
     {.id = "cache.replica-read",
      .story = "Rows are loaded from a replica of the database that is behind: right after a write "
               "everybody gets the old one.",
      .exposures = {{"CA-S1", "writers", 1}},
-     .bend = &load_from_replica},
+     .mutator = &load_from_replica},
     {.id = "cache.write-behind-loss",
      .story = "A write is confirmed as soon as it is in memory, and is in no database yet.",
      .exposures = {{"CA-S7", "few-writes", 1}},
-     .detour = behind<CacheProtocol, WritesBehind>},
+     .interceptor = with_interceptor<CacheProtocol, WritesBehind>},
     {.id = "cache.hot-key",
      .story = "Everybody asks the one cache that owns the most popular row, each time.",
      .exposures = {{"CA-Q3", "hot-key", 1}},

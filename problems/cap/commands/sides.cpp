@@ -259,10 +259,10 @@ Json json_of(const Question& question, const std::vector<Column>& columns) {
 
 void show(const OwnValues& values, bool json, Terminal& terminal) {
   const Question question{
-      .seed = parse_whole("--seed", last_value(values, "seed", "1"), 0, UINT64_MAX),
+      .seed = parse_integer("--seed", last_value(values, "seed", "1"), 0, UINT64_MAX),
       .replicas =
-          static_cast<unsigned>(parse_whole("--nodes", last_value(values, "nodes", "5"), 3, 25)),
-      .delay = 1ms * parse_whole("--delay", last_value(values, "delay", "10"), 1, 100)};
+          static_cast<unsigned>(parse_integer("--nodes", last_value(values, "nodes", "5"), 3, 25)),
+      .delay = 1ms * parse_integer("--delay", last_value(values, "delay", "10"), 1, 100)};
   const std::vector<Column> columns{played(Mode::consistent, question),
                                     played(Mode::available, question)};
   if (json) return terminal.line(json_of(question, columns).dump());

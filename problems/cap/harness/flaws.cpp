@@ -109,7 +109,7 @@ struct Caches {
   Asked asked;
   Time now{};
 
-  bool arrives(StoreContext& context, NodeId from, StoreProtocol::Message& message) {
+  bool on_receive(StoreContext& context, NodeId from, StoreProtocol::Message& message) {
     now = context.now();
     const auto* const request = message.as<Request>();
     if (request == nullptr) return true;
@@ -120,7 +120,7 @@ struct Caches {
     context.send(from, Reply{request->call, Outcome::done, found->second.values, {}});
     return false;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     constexpr Duration kept_for = 1s;
     asked.for_each_done(effects, [&](const Request& request, const Reply& reply) {
       if (request.action == Action::get) entries[request.key] = {reply.values, now + kept_for};
@@ -133,7 +133,7 @@ struct LeadsWhatItWrote {
   std::map<std::string, Number> led;
   Asked asked;
 
-  bool arrives(StoreContext& context, NodeId from, StoreProtocol::Message& message) {
+  bool on_receive(StoreContext& context, NodeId from, StoreProtocol::Message& message) {
     if (const auto* const store = message.as<Store>()) led.erase(store->key);
     const auto* const request = message.as<Request>();
     if (request == nullptr) return true;
@@ -143,7 +143,7 @@ struct LeadsWhatItWrote {
     context.send(from, Reply{request->call, Outcome::done, {found->second}, {}});
     return false;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     asked.for_each_done(effects, [&](const Request& request, const Reply& reply) {
       const bool is_register = request.action == Action::put && reply.seen.empty();
       if (is_register) led[request.key] = request.value;
@@ -155,13 +155,13 @@ struct LeadsWhatItWrote {
 struct StaysClosed {
   bool is_closed = false;
 
-  bool arrives(StoreContext& context, NodeId from, StoreProtocol::Message& message) const {
+  bool on_receive(StoreContext& context, NodeId from, StoreProtocol::Message& message) const {
     const auto* const request = message.as<Request>();
     if (!is_closed || request == nullptr) return true;
     context.send(from, Reply{.call = request->call, .outcome = Outcome::unavailable});
     return false;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (const Effect& effect : effects) {
       const auto* const reply = properties::sent_message<Reply>(effect);
       is_closed = is_closed || (reply != nullptr && reply->outcome != Outcome::done);
@@ -173,7 +173,7 @@ struct StaysClosed {
 struct StoresSums {
   std::map<std::string, Number> sums;
 
-  bool arrives(StoreContext& /*context*/, NodeId /*from*/, StoreProtocol::Message& message) {
+  bool on_receive(StoreContext& /*context*/, NodeId /*from*/, StoreProtocol::Message& message) {
     if (const auto* const told = message.as<Updates>()) {
       for (const Update& one : told->updates) sums[one.key] = std::max(sums[one.key], one.value);
     }
@@ -185,7 +185,7 @@ struct StoresSums {
     });
     return true;
   }
-  static void leaves(Effects& /*effects*/) {}
+  static void on_effects(Effects& /*effects*/) {}
 };
 
 // In the order in which the answer grows: what the letters mean, majorities, honest answers, the
@@ -195,7 +195,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story =
          "\"Available means that every request gets a response\": each gets an error, at once.",
      .exposures = {{"CP-L2", "proof", 1}, {"CP-L1", "everywhere", 1}},
-     .bend = answer_with_an_error},
+     .mutator = answer_with_an_error},
     {.id = "cap.cp-swapped",
      .story = "\"CP means that it keeps running in a split\": both sides go on, each with the "
               "copies that it has.",
@@ -216,7 +216,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "\"A cache adds availability for free\": what was read is answered again for a "
               "second, whatever has become of it.",
      .exposures = {{"CP-S1", "proof", 1}},
-     .detour = behind<StoreProtocol, Caches>},
+     .interceptor = with_interceptor<StoreProtocol, Caches>},
     {.id = "cap.two-node-tiebreak",
      .story = "Half of the copies are taken for a majority: of two replicas each goes on alone.",
      .exposures = {{"CP-S1", "two-nodes", 1}, {"CP-S7", "two-nodes", 1}},
@@ -230,7 +230,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "cap.stale-leader-read",
      .story = "Who has written a value last takes itself for its leader, and answers reads alone.",
      .exposures = {{"CP-S1", "sides", 1}},
-     .detour = behind<StoreProtocol, LeadsWhatItWrote>},
+     .interceptor = with_interceptor<StoreProtocol, LeadsWhatItWrote>},
     {.id = "cap.sloppy-as-strict",
      .story = "Whoever is asked stands in for a copy that cannot be reached, and counts for the "
               "majority.",
@@ -243,25 +243,25 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "cap.blocked-forever",
      .story = "Who reaches no majority waits for one, and its clients with it.",
      .exposures = {{"CP-L4", "proof", 1}},
-     .bend = wait_for_ever},
+     .mutator = wait_for_ever},
     {.id = "cap.stays-closed",
      .story = "Who had to refuse once refuses until somebody starts it again.",
      .exposures = {{"CP-L3", "proof", 1}},
-     .detour = behind<StoreProtocol, StaysClosed>},
+     .interceptor = with_interceptor<StoreProtocol, StaysClosed>},
     {.id = "cap.w1-ack",
      .story = "\"Done\" is said first, and written down afterwards.",
      .exposures = {{"CP-S1", "dark", 1}, {"CP-S6", "receipt", 1}, {"CP-S5", "receipt", 1}},
      .exploration = "lost-power",
-     .bend = properties::sync_last},
+     .mutator = properties::sync_last},
     {.id = "cap.no-merge",
      .story = "Replicas that went on alone never tell each other what they did.",
      .exposures = {{"CP-S4", "cart", 1}, {"CP-S5", "cart", 1}},
-     .bend = never_tell_others},
+     .mutator = never_tell_others},
     {.id = "cap.counter-lww",
      .story = "Of a count only the sum is stored: two sides that both go from 10 to 11 are at 11 "
               "together.",
      .exposures = {{"CP-S5", "cart", 1}, {"CP-S3", "everywhere", 1}},
-     .detour = behind<StoreProtocol, StoresSums>},
+     .interceptor = with_interceptor<StoreProtocol, StoresSums>},
     {.id = "cap.heal-overwrite",
      .story = "When the two sides hear each other again, one side's changes take the place of the "
               "other's.",
@@ -274,7 +274,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "cap.delete-resurrect",
      .story = "A removal leaves no trace: the others still have the item, and it comes back.",
      .exposures = {{"CP-S4", "cart", 1}},
-     .bend = tell_of_the_item},
+     .mutator = tell_of_the_item},
     {.id = "cap.session-switch",
      .story =
          "A client asks at another replica than before, and does not find what it has written.",

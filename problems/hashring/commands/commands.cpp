@@ -48,7 +48,7 @@ void read_weight(const std::string& word, std::vector<Member>& members) {
                                  argument, members.size()));
   }
   member->weight = static_cast<std::uint32_t>(
-      parse_whole(fmt::format("--weight {}=", name), word.substr(sign + 1), 1, max_weight));
+      parse_integer(fmt::format("--weight {}=", name), word.substr(sign + 1), 1, max_weight));
 }
 
 void check_points(const Exhibit& exhibit) {
@@ -73,9 +73,10 @@ void check_key(std::string_view argument, std::string_view key) {
 }
 
 void read_files(const problem::OwnValues& values, Exhibit& exhibit) {
-  const table::Wish wish{.use = table::Use::keys,
-                         .columns = table::columns_named(last_value(values, "columns", "")),
-                         .separator = table::separator_named(last_value(values, "separator", ""))};
+  const table::LayoutRequest wish{
+      .use = table::Use::keys,
+      .columns = table::columns_named(last_value(values, "columns", "")),
+      .separator = table::separator_named(last_value(values, "separator", ""))};
   terminal::ProgressBar progress("hashring");
   std::vector<std::string>& keys = exhibit.measured;
   std::size_t bytes = 0;
@@ -143,7 +144,7 @@ Exhibit read_exhibit(const problem::OwnValues& values) {
   Exhibit exhibit;
   const auto whole = [&](std::string_view name, std::string_view otherwise, std::uint64_t highest) {
     return static_cast<std::uint32_t>(
-        parse_whole(fmt::format("--{}", name), last_value(values, name, otherwise), 1, highest));
+        parse_integer(fmt::format("--{}", name), last_value(values, name, otherwise), 1, highest));
   };
   exhibit.algorithm = read_algorithm(last_value(values, "algorithm", "ring"));
   exhibit.virtual_nodes = whole("virtual-nodes", "160", virtual_nodes_max);

@@ -140,7 +140,7 @@ void Driver::on_message(RingContext& context, NodeId from, const RingProtocol::M
       next < questions.size() && number_of(message) == next + 1 && from == questions[next].to;
   if (!is_expected) return;  // the answer to a retry that was answered before
   const bool is_told = questions[next].answer == Telling::told;
-  if (is_told) give(*this, context, from, message);
+  if (is_told) dispatch(*this, context, from, message);
   context.cancel_timer(AnswerTimeout{});
   ++next;
   wait_for_next(context);
@@ -250,7 +250,7 @@ void Writer::send(RingContext& context, NodeId to, RingProtocol::Message message
 void Writer::on_message(RingContext& context, NodeId from, const RingProtocol::Message& message) {
   if (number_of(message) != request) return;  // an answer that came after its time
   context.cancel_timer(AnswerTimeout{});
-  give(*this, context, from, message);
+  dispatch(*this, context, from, message);
 }
 
 void Writer::handle(RingContext& context, NodeId /*from*/, const OwnersReply& reply) {

@@ -143,7 +143,7 @@ constexpr Rules unsorted_publish{
 struct SeedsItself {
   std::string seed;
 
-  bool arrives(RingContext& context, NodeId /*from*/, RingProtocol::Message& message) {
+  bool on_receive(RingContext& context, NodeId /*from*/, RingProtocol::Message& message) {
     if (seed.empty()) seed = std::to_string(context.random().next());
     const auto put_seed = [this](auto& one) {
       if constexpr (requires { one.keys; }) one.keys.prefix.insert(0, seed);
@@ -151,7 +151,7 @@ struct SeedsItself {
     message.change(put_seed);
     return true;
   }
-  void leaves(Effects& /*effects*/) {}
+  void on_effects(Effects& /*effects*/) {}
 };
 
 // --- Answers to who builds a node: seed, disk, retries, loads, writes ---
@@ -249,7 +249,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
          "The hash is seeded anew in each process, as Go's maps and Python's hash() are, so no two "
          "processes agree.",
      .exposures = {{"HR-S1", "two-processes", 1}},
-     .detour = behind<RingProtocol, SeedsItself>},
+     .interceptor = with_interceptor<RingProtocol, SeedsItself>},
     {.id = "ring.signed",
      .story = "Points are kept as signed numbers and keys compared as unsigned ones, so half of "
               "all keys wrap to one server.",
@@ -303,18 +303,18 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "Records are written and never synced, so a power loss takes back members and writes "
               "that were confirmed.",
      .exposures = {{"HR-S11", "restarts", 1}, {"HR-S16", "writes", 1}},
-     .bend = &forget_syncs},
+     .mutator = &forget_syncs},
     {.id = "ring.version-forgotten",
      .story = "Records are written without the version of the ring, so a restarted node is at "
               "version 0 and refuses every client.",
      .exposures = {{"HR-S15", "restarts", 1}},
-     .bend = &forget_versions},
+     .mutator = &forget_versions},
     {.id = "ring.silent-repeat",
      .story =
          "A change that finds its work done is not confirmed, so whoever lost the first answer "
          "asks for ever.",
      .exposures = {{"HR-S17", "repeats", 1}},
-     .bend = &keep_silent},
+     .mutator = &keep_silent},
     {.id = "ring.rounded-load",
      .story = "The bound of a load is computed with fractions: 1.1 times 50 is a little more than "
               "55, and rounded up it is one request too many.",

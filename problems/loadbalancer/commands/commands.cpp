@@ -26,14 +26,14 @@ constexpr std::uint64_t requests_max = 50'000'000;  // of one policy: some secon
 
 std::uint32_t whole(const OwnValues& values, std::string_view name, std::string_view otherwise,
                     std::uint64_t lowest, std::uint64_t highest) {
-  return static_cast<std::uint32_t>(
-      parse_whole(fmt::format("--{}", name), last_value(values, name, otherwise), lowest, highest));
+  return static_cast<std::uint32_t>(parse_integer(
+      fmt::format("--{}", name), last_value(values, name, otherwise), lowest, highest));
 }
 
 // "80%", or "80".
 double read_load(std::string_view word) {
   if (word.ends_with('%')) word.remove_suffix(1);
-  return static_cast<double>(parse_whole("--load", word, 1, 150)) / 100;
+  return static_cast<double>(parse_integer("--load", word, 1, 150)) / 100;
 }
 
 // "10%..95%": in steps of 5.
@@ -57,14 +57,14 @@ std::vector<std::uint32_t> read_weights(const OwnValues& values) {
   if (word.empty()) {
     const std::string nodes = last_value(values, "nodes", "10");
     const std::string count = last_value(values, "backends", nodes);
-    std::vector<std::uint32_t> equal(parse_whole("--backends", count, 1, backends_max), 1);
+    std::vector<std::uint32_t> equal(parse_integer("--backends", count, 1, backends_max), 1);
     return equal;
   }
   std::vector<std::uint32_t> weights;
   for (std::size_t begin = 0; begin <= word.size();) {
     const std::size_t end = std::min(word.find(',', begin), word.size());
     weights.push_back(static_cast<std::uint32_t>(
-        parse_whole("--weights", word.substr(begin, end - begin), 1, weight_max)));
+        parse_integer("--weights", word.substr(begin, end - begin), 1, weight_max)));
     begin = end + 1;
   }
   const std::string count = last_value(values, "backends", "");
@@ -86,9 +86,9 @@ void read_slow(const std::string& word, Question& question) {
                     in_quotes(word)));
   }
   question.slow = static_cast<std::uint32_t>(
-      parse_whole("--slow", word.substr(0, sign), 1, question.weights.size()));
+      parse_integer("--slow", word.substr(0, sign), 1, question.weights.size()));
   question.slowness =
-      static_cast<std::uint32_t>(parse_whole("--slow", word.substr(sign + 1), 1, 1'000));
+      static_cast<std::uint32_t>(parse_integer("--slow", word.substr(sign + 1), 1, 1'000));
 }
 
 Duration read_stale(const std::string& word) {
@@ -139,7 +139,7 @@ Exhibit read_exhibit(const OwnValues& values) {
   question.balancers = whole(values, "balancers", "1", 1, 100);
   question.subset = whole(values, "subset", "0", 0, question.weights.size());
   question.stale = read_stale(last_value(values, "stale", ""));
-  question.seed = parse_whole("--seed", last_value(values, "seed", "1"), 0, UINT64_MAX);
+  question.seed = parse_integer("--seed", last_value(values, "seed", "1"), 0, UINT64_MAX);
   exhibit.loads = read_loads(last_value(values, "load", "80%"));
   exhibit.policies = read_policies(values);
   exhibit.is_table = !all_values(values, "csv").empty();

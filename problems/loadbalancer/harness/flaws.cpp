@@ -120,8 +120,8 @@ constexpr Rules no_return{.is_up_again = is_never};
 struct AsksTheSameAgain {
   std::map<RequestNumber, NodeId> asked;
 
-  static bool arrives(BalancerContext&, NodeId, BalancerProtocol::Message&) { return true; }
-  void leaves(Effects& effects) {
+  static bool on_receive(BalancerContext&, NodeId, BalancerProtocol::Message&) { return true; }
+  void on_effects(Effects& effects) {
     for (Effect& effect : effects) {
       const auto* const call = properties::sent_message<Call>(effect);
       if (call == nullptr) continue;
@@ -149,11 +149,11 @@ void wait_for_answers(const Input& /*input*/, Effects& effects) {
 struct WritesBackLate {
   std::optional<NodeId> read;
 
-  bool arrives(BalancerContext&, NodeId, BalancerProtocol::Message& message) {
+  bool on_receive(BalancerContext&, NodeId, BalancerProtocol::Message& message) {
     if (message.is<CallReply>()) read.reset();
     return true;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (Effect& effect : effects) {
       if (properties::sent_message<Call>(effect) == nullptr) continue;
       NodeId& to = std::get<Send>(effect).to;
@@ -168,11 +168,11 @@ struct SticksToConnections {
   NodeId client{};
   std::map<NodeId, NodeId> connected;
 
-  bool arrives(BalancerContext&, NodeId from, BalancerProtocol::Message& message) {
+  bool on_receive(BalancerContext&, NodeId from, BalancerProtocol::Message& message) {
     client = message.is<Request>() ? from : NodeId{};
     return true;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     if (client == NodeId{}) return;
     for (Effect& effect : effects) {
       if (properties::sent_message<Call>(effect) == nullptr) continue;
@@ -198,7 +198,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "A backend is picked for each connection, and clients keep theirs for hours: one "
               "client, one backend, whatever the load.",
      .exposures = {{"LB-S1", "rotation", 1}},
-     .detour = behind<BalancerProtocol, SticksToConnections>},
+     .interceptor = with_interceptor<BalancerProtocol, SticksToConnections>},
     {.id = "lb.signed-wrap",
      .story = "The counter of the turns has 32 bits and a sign: after 2^31 requests the place in "
               "the list is below 0.",
@@ -213,7 +213,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "The counter is read when a request comes and written back later, so requests that "
               "overlap take the same turn.",
      .exposures = {{"LB-S4", "overlap", 1}, {"LB-S1", "overlap", 1}},
-     .detour = behind<BalancerProtocol, WritesBackLate>},
+     .interceptor = with_interceptor<BalancerProtocol, WritesBackLate>},
     {.id = "lb.stale-index",
      .story = "The place in the list is kept while the list becomes shorter, and then lies behind "
               "its end, for ever.",
@@ -223,7 +223,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "Picking from an empty list throws: while there is no backend, requests end without "
               "an answer.",
      .exposures = {{"LB-L3", "nobody", 1}},
-     .bend = &panic_without_backends},
+     .mutator = &panic_without_backends},
     {.id = "lb.no-health",
      .story = "The list is fixed and nobody looks whether a backend lives: each third request "
               "fails until a person comes.",
@@ -254,7 +254,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "Only an answer takes a request out of the count: what was lost counts for ever, and "
               "the backend looks busy for ever.",
      .exposures = {{"LB-L1", "silence", 1}, {"LB-L3", "silence", 1}},
-     .bend = &wait_for_answers},
+     .mutator = &wait_for_answers},
     {.id = "lb.no-slow-start",
      .story =
          "A new backend has nothing to do, so it gets most requests while its caches are cold.",
@@ -279,7 +279,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "A request that has failed is sent to the same backend once more, which fails it "
               "again.",
      .exposures = {{"LB-S7", "errors", 1}},
-     .detour = behind<BalancerProtocol, AsksTheSameAgain>},
+     .interceptor = with_interceptor<BalancerProtocol, AsksTheSameAgain>},
     {.id = "lb.retry-storm",
      .story = "Each failure is tried again, whatever it costs: when all fail, the load is three "
               "times as high.",

@@ -103,7 +103,7 @@ struct RequestWriter {
   }
 };
 
-KeyValue key_value_in(const engines::EtcdSpace& space, const Datum& map) {
+KeyValue key_value_in(const engines::EtcdSpace& space, const JsonView& map) {
   return {.key = space.key_in(map),
           .value = engines::bytes_in(map, "value"),
           .create_revision = number_in(map, "create_revision"),
@@ -116,7 +116,7 @@ struct AnswerReader {
   using Answer = std::optional<LockProtocol::Message>;
 
   const engines::EtcdSpace& space;
-  const Datum& answer;
+  const JsonView& answer;
   Revision revision = 0;
   std::string error;
 
@@ -142,7 +142,7 @@ struct AnswerReader {
   Answer operator()(const TxnRequest& request) const {
     TxnResponse response{
         request.call, revision, engines::is_set_in(answer, "succeeded"), {}, error};
-    for (const Datum& one : engines::list_in(answer, "responses")) {
+    for (const JsonView& one : engines::list_in(answer, "responses")) {
       response.responses.push_back(
           {key_values_in(one.member("response_range").value_or(one)),
            number_in(one.member("response_delete_range").value_or(one), "deleted")});
@@ -156,9 +156,10 @@ struct AnswerReader {
   }
   Answer operator()(const auto& /*other*/) const { return std::nullopt; }
 
-  std::vector<KeyValue> key_values_in(const Datum& map) const {
+  std::vector<KeyValue> key_values_in(const JsonView& map) const {
     std::vector<KeyValue> all;
-    for (const Datum& one : engines::list_in(map, "kvs")) all.push_back(key_value_in(space, one));
+    for (const JsonView& one : engines::list_in(map, "kvs"))
+      all.push_back(key_value_in(space, one));
     return all;
   }
 };
@@ -172,19 +173,19 @@ std::optional<GatewayRequest> to_gateway(const engines::EtcdSpace& space,
 
 std::optional<LockProtocol::Message> from_gateway(const engines::EtcdSpace& space,
                                                   const LockProtocol::Message& request,
-                                                  const Datum& answer, Revision known) {
+                                                  const JsonView& answer, Revision known) {
   const std::string error = engines::error_in(answer);
   if (!error.empty() && error != lease_not_found && error != duplicate_key) return std::nullopt;
   return request.visit(
       AnswerReader{space, answer, error.empty() ? engines::revision_in(answer) : known, error});
 }
 
-WatchResponse watch_response_in(const engines::EtcdSpace& space, const Datum& answer) {
+WatchResponse watch_response_in(const engines::EtcdSpace& space, const JsonView& answer) {
   WatchResponse response{.revision = engines::revision_in(answer),
                          .created = engines::is_set_in(answer, "created"),
                          .canceled = engines::is_set_in(answer, "canceled"),
                          .compact_revision = number_in(answer, "compact_revision")};
-  for (const Datum& one : engines::list_in(answer, "events")) {
+  for (const JsonView& one : engines::list_in(answer, "events")) {
     const bool is_removal = one.member("type").value_or(one).word() == "DELETE";
     response.events.push_back({is_removal ? WatchEventType::remove : WatchEventType::put,
                                key_value_in(space, one.member("kv").value_or(one))});

@@ -25,8 +25,8 @@ std::optional<GatewayRequest> to_gateway(const engines::EtcdSpace& space,
 // `known`.
 std::optional<LockProtocol::Message> from_gateway(const engines::EtcdSpace& space,
                                                   const LockProtocol::Message& request,
-                                                  const Datum& answer, Revision known);
+                                                  const JsonView& answer, Revision known);
 
-WatchResponse watch_response_in(const engines::EtcdSpace& space, const Datum& answer);
+WatchResponse watch_response_in(const engines::EtcdSpace& space, const JsonView& answer);
 
 }  // namespace dsys::lock

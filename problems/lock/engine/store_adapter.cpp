@@ -33,7 +33,7 @@ void StoreSeat::on_message(AnyContext& context, NodeId from, const SharedValue& 
 void StoreSeat::look(AnyContext& context) {
   LockContext own(context);
   talks_.remove_if([&](Talk& talk) {
-    talk.call->take([&](const Datum& said) { hear(own, talk, said); });
+    talk.call->take([&](const JsonView& said) { hear(own, talk, said); });
     const bool is_late = talk.attempt != nullptr && context.now() - talk.since > talk_timeout;
     if (!talk.call->is_over() && !is_late) return false;
     if (talk.attempt != nullptr) talk.attempt->state = Attempt::State::in_doubt;
@@ -63,7 +63,7 @@ void StoreSeat::hang_up() {
   chore_.reset();
 }
 
-void StoreSeat::hear(LockContext& context, Talk& talk, const Datum& said) {
+void StoreSeat::hear(LockContext& context, Talk& talk, const JsonView& said) {
   const auto message = from_gateway(etcd_.space(), talk.request, said, witness_.told());
   if (!message)
     return context.note("etcd has no answer for {}: {}", talk.client, engines::error_in(said));
@@ -97,7 +97,7 @@ void StoreSeat::hear_changes(Time now) {
     watch["start_revision"] = std::to_string(witness_.seen() + 1);
     changes_ = etcd_.call("watch", Json{{"create_request", watch}}.dump());
   }
-  changes_->take([&](const Datum& said) {
+  changes_->take([&](const JsonView& said) {
     const WatchResponse news = watch_response_in(etcd_.space(), said);
     if (news.canceled)
       throw ExternalError(

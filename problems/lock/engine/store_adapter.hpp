@@ -45,7 +45,7 @@ class StoreSeat final : public engines::LiveNode {
 
   void end_watch(NodeId client, Call id);
   void hang_up();
-  void hear(LockContext& context, Talk& talk, const Datum& said);
+  void hear(LockContext& context, Talk& talk, const JsonView& said);
   void hear_changes(Time now);
   void give_answers(LockContext& context);
   void do_chores(LockContext& context);

@@ -158,11 +158,12 @@ struct NewKeyEachTime {
   std::string last;  // as it was put last
   std::uint32_t attempts = 0;
 
-  static bool arrives(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& /*one*/) {
+  static bool on_receive(LockContext& /*context*/, NodeId /*from*/,
+                         LockProtocol::Message& /*one*/) {
     return true;
   }
 
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     change_sent<TxnRequest>(effects, [&](TxnRequest& request) {
       if (begins_with(request, RequestKind::put)) attempt(request.success.front().key);
       for (Compare& one : request.compare) rename(one.key);
@@ -188,7 +189,7 @@ struct TwoSteps {
   std::optional<TxnRequest> pending;
   std::vector<KeyValue> oldest;
 
-  bool arrives(LockContext& context, NodeId from, LockProtocol::Message& message) {
+  bool on_receive(LockContext& context, NodeId from, LockProtocol::Message& message) {
     const auto* const looked = message.as<RangeResponse>();
     const auto* const put = message.as<PutResponse>();
     if (pending && looked != nullptr && looked->call == pending->call) {
@@ -201,7 +202,7 @@ struct TwoSteps {
     return true;
   }
 
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (Effect& effect : effects) {
       const auto* const request = properties::sent_message<TxnRequest>(effect);
       if (request == nullptr || !begins_with(*request, RequestKind::put)) continue;
@@ -239,12 +240,13 @@ struct WritesAnew {
   Call latest = 0;
   std::int64_t attempts = 0;
 
-  static bool arrives(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& message) {
+  static bool on_receive(LockContext& /*context*/, NodeId /*from*/,
+                         LockProtocol::Message& message) {
     message.change<ResourceReply>([](ResourceReply& reply) { reply.call /= room; });
     return true;
   }
 
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     change_sent<ReadRequest>(effects, [](ReadRequest& request) { request.call *= room; });
     change_sent<WriteRequest>(effects, [&](WriteRequest& request) {
       attempts = request.call == latest ? attempts + 1 : 0;
@@ -277,11 +279,11 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
               "the two another client puts its own.",
      .exposures = {{"LK-S1", "contention", 1}},
      .exploration = "contention",
-     .detour = behind<LockProtocol, TwoSteps>},
+     .interceptor = with_interceptor<LockProtocol, TwoSteps>},
     {.id = "lock.herd",
      .story = "All waiters watch the whole queue: each release wakes them all, and all ask again.",
      .exposures = {{"LK-L4", "crowd", 1}},
-     .bend = watch_the_queue},
+     .mutator = watch_the_queue},
     {.id = "lock.no-recheck",
      .story = "When its predecessors have gone, a client enters whether its own key is still there "
               "or not.",
@@ -298,23 +300,23 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
               "behind its own first key.",
      .exposures = {{"LK-S7", "lost-replies", 1}},
      .exploration = "lost-reply",
-     .detour = behind<LockProtocol, NewKeyEachTime>},
+     .interceptor = with_interceptor<LockProtocol, NewKeyEachTime>},
     {.id = "lock.no-lease",
      .story = "The key has no lease: when its owner crashes it stays for ever.",
      .exposures = {{"LK-L1", "holder-crash", 1}},
-     .bend = put_without_lease},
+     .mutator = put_without_lease},
     {.id = "lock.ttl-mismatch",
      .story = "The lease is shorter than the work and never renewed, and the client believes in a "
               "longer one.",
      .exposures = {{"LK-L5", "long-hold", 1}},
      .rules = &ttl_mismatch,
-     .bend = renew_never,
+     .mutator = renew_never,
      .decisions = 2},
     {.id = "lock.renew-forever",
      .story = "Renewals do not depend on the work: an owner whose work hangs keeps the lock for "
               "ever.",
      .exposures = {{"LK-L1", "hung-work", 1}},
-     .bend = limit_nothing},
+     .mutator = limit_nothing},
     {.id = "lock.lease-from-receipt",
      .story = "The deadline counts from when the renewal was answered, not from when it was sent.",
      .exposures = {{"LK-S6", "slow-renewal", 1}},
@@ -322,37 +324,37 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "lock.wall-clock",
      .story = "The deadline is on the wall clock, which can be set back.",
      .exposures = {{"LK-S6", "wall-clock", 1}},
-     .detour = properties::by_the_date},
+     .interceptor = properties::by_the_date},
     {.id = "lock.loss-unsaid",
      .story =
          "The owner that has lost the lock stops and begins anew without a word: nobody learns "
          "that its ownership is over.",
      .exposures = {{"LK-S9", "slow-renewal", 1}},
-     .bend = lose_silently},
+     .mutator = lose_silently},
     {.id = "lock.loss-final",
      .story = "The owner that has lost the lock does not begin its round again: its work is never "
               "done.",
      .exposures = {{"LK-L7", "wall-clock", 1}},
-     .bend = end_with_the_loss},
+     .mutator = end_with_the_loss},
     {.id = "lock.write-anew",
      .story =
          "A write whose answer is late is done again as a new one, with a new call: both count.",
      .exposures = {{"LK-S11", "slow-answers", 1}, {"LK-S8", "slow-answers", 1}},
-     .detour = behind<LockProtocol, WritesAnew>},
+     .interceptor = with_interceptor<LockProtocol, WritesAnew>},
     {.id = "lock.release-unsaid",
      .story = "The request that gives the lock back leaves before the client says that it does not "
               "own it any more.",
      .exposures = {{"LK-S10", "release", 1}},
-     .bend = report_last},
+     .mutator = report_last},
     {.id = "lock.cancel-not-revoke",
      .story = "To release, the client only cancels its own calls, which are over. The store is "
               "told nothing.",
      .exposures = {{"LK-L2", "release", 1}},
-     .bend = release_nothing},
+     .mutator = release_nothing},
     {.id = "lock.delete-foreign",
      .story = "The release deletes the lock by name, without asking whose it is now.",
      .exposures = {{"LK-S4", "late-release", 1}, {"LK-S1", "late-release", 1}},
-     .bend = delete_by_name},
+     .mutator = delete_by_name},
     {.id = "lock.no-fencing",
      .story = "The resource is shown no token, so it cannot tell a late writer from the owner.",
      .exposures = {{"LK-S2", "late-write", 1}, {"LK-S3", "contention", 1}},
@@ -369,7 +371,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
               "writes.",
      .exposures = {{"LK-S2", "pause", 1}},
      .exploration = "zombie",
-     .bend = read_without_token},
+     .mutator = read_without_token},
     {.id = "lock.fence-strict",
      .story = "The resource accepts only tokens that are higher than the last: the owner's second "
               "request is refused.",
@@ -381,7 +383,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "The store answers before its replica has the change: a failover forgets the lock.",
      .exposures = {{"LK-S1", "failover", 1}, {"LK-S3", "failover", 1}},
      .part = "the store",
-     .bend = replicate_later,
+     .mutator = replicate_later,
      .letter = 's'}};
 
 }  // namespace

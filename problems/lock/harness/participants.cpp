@@ -14,11 +14,11 @@ namespace {
 struct Notice {
   std::vector<Task> tasks;
 
-  static bool arrives(LockContext& /*context*/, NodeId /*from*/,
-                      LockProtocol::Message& /*message*/) {
+  static bool on_receive(LockContext& /*context*/, NodeId /*from*/,
+                         LockProtocol::Message& /*message*/) {
     return true;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (const Task& task : tasks) effects.push_back(Emit{LockProtocol::Output(task).shared()});
     tasks.clear();
   }
@@ -79,7 +79,7 @@ Cast cast_of(const Implementation& players, const std::vector<LockConfig>& confi
                             .increments = config.increments,
                             .hold_max = config.hold_max});
   }
-  cast[1].factory = behind<LockProtocol>(players(given.resource, given), notice);
+  cast[1].factory = with_interceptor<LockProtocol>(players(given.resource, given), notice);
   return cast;
 }
 

@@ -165,7 +165,8 @@ std::vector<CrashPoint> points_of(const std::string& word) {
 }
 
 void deliver(const OwnValues& values, bool json, Terminal& terminal) {
-  const std::uint64_t seed = parse_whole("--seed", last_value(values, "seed", "1"), 0, UINT32_MAX);
+  const std::uint64_t seed =
+      parse_integer("--seed", last_value(values, "seed", "1"), 0, UINT32_MAX);
   const std::vector<CrashPoint> points = points_of(last_value(values, "crash", ""));
   const std::vector<Way> ways = all_ways();
   if (json) {

@@ -97,11 +97,11 @@ Json in_json(const Kept& kept, Offset committed) {
 }
 
 void retain(const OwnValues& values, bool json, Terminal& terminal) {
-  const std::uint64_t hours = parse_whole("--hours", last_value(values, "hours", "8"), 1, 1000);
+  const std::uint64_t hours = parse_integer("--hours", last_value(values, "hours", "8"), 1, 1000);
   const std::uint64_t kilobytes =
-      parse_whole("--kilobytes", last_value(values, "kilobytes", "12"), 1, 1000);
+      parse_integer("--kilobytes", last_value(values, "kilobytes", "12"), 1, 1000);
   const Offset committed =
-      parse_whole("--committed", last_value(values, "committed", "3"), 0, hourly_records);
+      parse_integer("--committed", last_value(values, "committed", "3"), 0, hourly_records);
   const std::vector<Kept> ways = each_way(hours, kilobytes);
   if (json) {
     Json logs = Json::array();

@@ -58,11 +58,11 @@ class SlowNode final : public Node {
   template <typename Handler>
   static void slowly(AnyContext& context, const Handler& handler) {
     const Time now = context.now() / slowdown;
-    const Moment moment{.self = context.self(),
-                        .now = now,
-                        .wall_clock = context.wall_clock() - (context.now() - now),
-                        .seed = context.seed()};
-    AnyContext slow(moment, context.random(), context.effects());
+    const HandlerEnvironment environment{.self = context.self(),
+                                         .now = now,
+                                         .wall_clock = context.wall_clock() - (context.now() - now),
+                                         .seed = context.seed()};
+    AnyContext slow(environment, context.random(), context.effects());
     handler(slow);
     for (Effect& effect : context.effects()) {
       if (auto* const timer = std::get_if<SetTimer>(&effect)) timer->after *= slowdown;

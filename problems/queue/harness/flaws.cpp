@@ -40,12 +40,12 @@ template <Acks acks>
 struct Unnumbered {
   ProducerId id = 0;
 
-  bool arrives(QueueContext& /*context*/, NodeId /*from*/, QueueProtocol::Message& message) {
+  bool on_receive(QueueContext& /*context*/, NodeId /*from*/, QueueProtocol::Message& message) {
     if (const auto* const named = message.as<InitProducerReply>()) id = named->producer;
     message.change<ProduceReply>([this](ProduceReply& reply) { reply.origin.producer = id; });
     return true;
   }
-  static void leaves(Effects& effects) {
+  static void on_effects(Effects& effects) {
     properties::change_sent<Produce>(effects, [](Produce& produce) {
       produce.origin.producer = 0;
       produce.acks = acks;
@@ -57,7 +57,7 @@ struct Unnumbered {
 struct TakesAll {
   std::size_t partitions = 0;
 
-  bool arrives(QueueContext& /*context*/, NodeId /*from*/, QueueProtocol::Message& message) {
+  bool on_receive(QueueContext& /*context*/, NodeId /*from*/, QueueProtocol::Message& message) {
     if (const auto* const metadata = message.as<Metadata>()) partitions = metadata->leaders.size();
     message.change<HeartbeatReply>([this](HeartbeatReply& reply) {
       std::map<Partition, Ownership> all;
@@ -68,7 +68,7 @@ struct TakesAll {
     });
     return true;
   }
-  static void leaves(Effects& /*effects*/) {}
+  static void on_effects(Effects& /*effects*/) {}
 };
 
 // --- A consumer ---
@@ -158,14 +158,14 @@ void never_extend(const Input& /*input*/, Effects& effects) {
 
 // First the row, then the event, and a crash fits between.
 struct WritesTwice {
-  static bool arrives(QueueContext& context, NodeId /*from*/, QueueProtocol::Message& message) {
+  static bool on_receive(QueueContext& context, NodeId /*from*/, QueueProtocol::Message& message) {
     const auto* const row = message.as<Inserted>();
     if (row == nullptr) return true;
     context.note("publishes the event of row {}", row->number);
     context.send(node_id('p', 1), Publish{row->number, row->key});
     return true;
   }
-  static void leaves(Effects& effects) {
+  static void on_effects(Effects& effects) {
     properties::change_sent<Insert>(effects, [](Insert& insert) { insert.has_event = false; });
   }
 };
@@ -189,7 +189,7 @@ struct CommitsFirst {
   std::map<std::pair<Partition, Offset>, std::pair<NodeId, Apply>> held{};
   std::map<Partition, Offset> committed{};
 
-  bool arrives(QueueContext& context, NodeId from, QueueProtocol::Message& message) {
+  bool on_receive(QueueContext& context, NodeId from, QueueProtocol::Message& message) {
     if (message.is<HeartbeatReply>()) coordinator = from;
     const auto* const reply = message.as<OffsetCommitReply>();
     if (reply == nullptr || reply->status != Status::ok) return true;
@@ -202,7 +202,7 @@ struct CommitsFirst {
     });
     return true;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (Effect& effect : effects) {
       const auto* const work = properties::sent_message<Apply>(effect);
       if (work == nullptr || work->offset < committed[work->partition]) continue;
@@ -235,11 +235,11 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story =
          "Consumers are started and fetch records, and nobody has written what they do with one.",
      .exposures = {{"QU-S4", "share", 1}, {"QU-L1", "share", 1}},
-     .bend = &do_nothing},
+     .mutator = &do_nothing},
     {.id = "queue.no-commit",
      .story = "No offset is ever committed: a restart does everything once more.",
      .exposures = {{"QU-S7", "share", 1}},
-     .bend = &never_commit},
+     .mutator = &never_commit},
     {.id = "queue.commit-first",
      .story = "The offset is committed as soon as the work on a record has begun: a crash before "
               "its end skips the record.",
@@ -278,7 +278,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "Each process opens every partition: with three of them each record is processed "
               "three times.",
      .exposures = {{"QU-S6", "share", 1}},
-     .detour = behind<QueueProtocol, TakesAll>},
+     .interceptor = with_interceptor<QueueProtocol, TakesAll>},
     {.id = "queue.zombie-consumer",
      .story = "A consumer that slept goes on with what it had, though it is told that others have "
               "it now.",
@@ -289,20 +289,20 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "The effect has no id that a successor would use, too: what was done and not "
               "committed is done again.",
      .exposures = {{"QU-S5", "consumer-crash", 1}},
-     .bend = &use_own_ids},
+     .mutator = &use_own_ids},
     {.id = "queue.retry-duplicate",
      .story = "An answer is lost, the record is sent again, and nobody knows that it is the same.",
      .exposures = {{"QU-S2", "lost-answers", 1}, {"QU-S3", "lost-answers", 1}},
      .exploration = "lost-answer",
-     .detour = behind<QueueProtocol, Unnumbered<Acks::all>>},
+     .interceptor = with_interceptor<QueueProtocol, Unnumbered<Acks::all>>},
     {.id = "queue.acks-one",
      .story = "It is enough that the leader has the record: the next leader never had it.",
      .exposures = {{"QU-S1", "acknowledged", 1}, {"QU-S14", "acknowledged", 1}},
-     .detour = behind<QueueProtocol, Unnumbered<Acks::leader>>},
+     .interceptor = with_interceptor<QueueProtocol, Unnumbered<Acks::leader>>},
     {.id = "queue.zombie-producer",
      .story = "A new instance begins under a name of its own: the old one goes on beside it.",
      .exposures = {{"QU-S11", "successor", 1}},
-     .bend = &use_own_name},
+     .mutator = &use_own_name},
     {.id = "queue.grow-partitions",
      .story = "Partitions are added, and the hash of a key leads to another one from then on.",
      .exposures = {{"QU-S3", "grow", 1}},
@@ -341,28 +341,28 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
               "another worker gets it, too.",
      .exposures = {{"QU-S15", "visibility", 1}},
      .part = "a worker",
-     .bend = &never_extend,
+     .mutator = &never_extend,
      .letter = 'w'},
     {.id = "queue.dual-write",
      .story = "It writes a row, and then publishes it: whoever dies between the two leaves a row "
               "of which nobody hears.",
      .exposures = {{"QU-S9", "outbox", 1}},
      .part = "a service",
-     .detour = behind<QueueProtocol, WritesTwice>,
+     .interceptor = with_interceptor<QueueProtocol, WritesTwice>,
      .letter = 'a'},
     {.id = "queue.no-transaction",
      .story = "It writes the result into the next topic, and then commits the offset: whoever dies "
               "between the two writes the result again.",
      .exposures = {{"QU-S16", "transaction", 1}},
      .part = "a processor",
-     .bend = &write_at_once,
+     .mutator = &write_at_once,
      .letter = 'x'},
     {.id = "queue.read-uncommitted",
      .story = "The results are written in transactions, and their reader has the default setting: "
               "it also takes what was aborted.",
      .exposures = {{"QU-S16", "transaction", 1}},
      .part = "a reader",
-     .bend = &read_uncommitted,
+     .mutator = &read_uncommitted,
      .letter = 'r'}};
 
 // Those that are given decide as the reference does.
@@ -404,29 +404,29 @@ std::vector<problem::Alternative> alternatives() {
   at_least.insert(at_least.end(), order.begin(), order.end());
   std::vector<std::string_view> once{"QU-S5"};
   once.insert(once.end(), at_least.begin(), at_least.end());
-  const Implementation straight = reference();
-  return {
-      {.name = "at-most-once",
-       .title = "the offset is committed, and then the work begins",
-       .scenario = "consumer-crash",
-       .promises = order,
-       .nodes = properties::crooked(straight, 'n', nullptr, behind<QueueProtocol, CommitsFirst>)},
-      {.name = "at-least-once",
-       .title = "the work is done, and then the offset is committed",
-       .scenario = "consumer-crash",
-       .promises = at_least,
-       .nodes = properties::crooked(straight, 'n', &use_own_ids, nullptr)},
-      {.name = "once-by-id",
-       .title = "the same, and the store knows the id of each effect",
-       .scenario = "consumer-crash",
-       .promises = once,
-       .nodes = straight},
-      {.name = "once-by-offset",
-       .title = "the store writes down effect and offset in one step",
-       .scenario = "consumer-crash",
-       .promises = once,
-       .nodes = properties::crooked(properties::implementation_of(node_of, in_order), 'n',
-                                    &leave_id_out, nullptr)}};
+  const Implementation original = reference();
+  return {{.name = "at-most-once",
+           .title = "the offset is committed, and then the work begins",
+           .scenario = "consumer-crash",
+           .promises = order,
+           .nodes = properties::with_wrappers(original, 'n', nullptr,
+                                              with_interceptor<QueueProtocol, CommitsFirst>)},
+          {.name = "at-least-once",
+           .title = "the work is done, and then the offset is committed",
+           .scenario = "consumer-crash",
+           .promises = at_least,
+           .nodes = properties::with_wrappers(original, 'n', &use_own_ids, nullptr)},
+          {.name = "once-by-id",
+           .title = "the same, and the store knows the id of each effect",
+           .scenario = "consumer-crash",
+           .promises = once,
+           .nodes = original},
+          {.name = "once-by-offset",
+           .title = "the store writes down effect and offset in one step",
+           .scenario = "consumer-crash",
+           .promises = once,
+           .nodes = properties::with_wrappers(properties::implementation_of(node_of, in_order), 'n',
+                                              &leave_id_out, nullptr)}};
 }
 
 std::vector<Flaw> flaws() {

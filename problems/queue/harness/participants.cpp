@@ -29,7 +29,7 @@ constexpr NodeId reader_name = node_id('r', 1);
 struct OldTopic {
   Offset deleted = 0;
 
-  bool arrives(QueueContext& context, NodeId from, const QueueProtocol::Message& message) const {
+  bool on_receive(QueueContext& context, NodeId from, const QueueProtocol::Message& message) const {
     const auto* const fetch = message.as<Fetch>();
     const bool is_gone = fetch != nullptr && fetch->records_max > 0 && fetch->offset < deleted;
     if (!is_gone) return true;
@@ -39,7 +39,7 @@ struct OldTopic {
                                   .log_start = deleted});
     return false;
   }
-  void leaves(Effects& effects) const {
+  void on_effects(Effects& effects) const {
     properties::change_sent<FetchReply>(effects,
                                         [&](FetchReply& reply) { reply.log_start = deleted; });
   }
@@ -47,11 +47,11 @@ struct OldTopic {
 DSYS_DESCRIBE(OldTopic, deleted)
 
 struct Hasty {
-  static bool arrives(QueueContext& /*context*/, NodeId /*from*/,
-                      const QueueProtocol::Message& /*message*/) {
+  static bool on_receive(QueueContext& /*context*/, NodeId /*from*/,
+                         const QueueProtocol::Message& /*message*/) {
     return true;
   }
-  static void leaves(Effects& effects) {
+  static void on_effects(Effects& effects) {
     properties::change_sent<Produce>(effects,
                                      [](Produce& produce) { produce.acks = Acks::leader; });
   }
@@ -64,7 +64,7 @@ NodeFactory old_broker(const QueueConfig& config, Offset deleted) {
   for (Partition i = 0; i < config.partitions; ++i) {
     broker.replicas[i] = {.log = Log(deleted), .high_watermark = deleted};
   }
-  return behind<QueueProtocol>(factory_of<QueueProtocol>(broker), OldTopic{deleted});
+  return with_interceptor<QueueProtocol>(factory_of<QueueProtocol>(broker), OldTopic{deleted});
 }
 
 // --- The log ---
@@ -156,7 +156,7 @@ Cast log_cast(const Implementation& players, unsigned nodes, const Play& play) {
     const bool is_old = play.deleted > 0 && one.config.role == Role::broker;
     NodeFactory factory =
         is_old ? old_broker(one.config, play.deleted) : players(one.node, one.config);
-    if (one.node == play.hasty) factory = behind<QueueProtocol, Hasty>(factory);
+    if (one.node == play.hasty) factory = with_interceptor<QueueProtocol, Hasty>(factory);
     cast.push_back({one.node, std::move(factory)});
   }
   if (!lineup.consumers.empty()) {

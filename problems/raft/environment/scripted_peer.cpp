@@ -78,7 +78,7 @@ void Puppet::on_message(RaftContext& context, NodeId from, const Message& messag
   const Term term = term_in(message);
   const bool is_pre_vote = message.is<PreVote>();
   if (term > current_term && !is_pre_vote) remember(context, term, std::nullopt);
-  if (term >= first_term || is_pre_vote) give(*this, context, from, message);
+  if (term >= first_term || is_pre_vote) dispatch(*this, context, from, message);
 }
 
 void Puppet::handle(RaftContext& context, NodeId from, const PreVote& message) {

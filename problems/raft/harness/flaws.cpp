@@ -147,13 +147,13 @@ void forget_vote(const Input& /*input*/, Effects& effects) {
 
 // Goes back to an earlier term to grant a vote there.
 struct VotesInOldTerms {
-  bool arrives(RaftContext& /*context*/, NodeId from, RaftProtocol::Message& message) {
+  bool on_receive(RaftContext& /*context*/, NodeId from, RaftProtocol::Message& message) {
     const auto* const request = message.as<RequestVote>();
     if (request != nullptr) asked = {from, request->term};
     return true;
   }
 
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     properties::change_sent<RequestVoteReply>(effects, [&](RequestVoteReply& reply) {
       if (asked && asked->second < reply.term) reply = {asked->second, true};
     });
@@ -168,13 +168,13 @@ struct QuietedByAnyRequest {
   bool leads = false;  // a leader has no election timer
   std::optional<Duration> quiet;
 
-  bool arrives(RaftContext& context, NodeId /*from*/, RaftProtocol::Message& message) {
+  bool on_receive(RaftContext& context, NodeId /*from*/, RaftProtocol::Message& message) {
     const bool is_request = message.is<PreVote>() || message.is<RequestVote>();
     if (is_request) quiet = reference_rules.election_timeout(context.random(), ServerConfig{});
     return true;
   }
 
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (const Effect& effect : effects) {
       if (!std::holds_alternative<SetTimer>(effect)) continue;
       leads = properties::timer_set<HeartbeatInterval>(effect) != nullptr ||
@@ -205,7 +205,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "A vote request of an earlier term is granted, and the term is set back to it.",
      .exposures = {{"RF-S6", "old-request", 1}, {"RF-S1", "old-request", 1}},
      .exploration = "elections",
-     .detour = behind<RaftProtocol, VotesInOldTerms>},
+     .interceptor = with_interceptor<RaftProtocol, VotesInOldTerms>},
     {.id = "raft.votes-not-counted",
      .story = "Granted votes are never added up, so nobody ever has a majority.",
      .exposures = {{"RF-L1", "election", 1}},
@@ -220,11 +220,11 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
          "The voter sends its answer to its leader instead of to the candidate. A new term has no "
          "leader yet, so nobody gets it.",
      .exposures = {{"RF-L1", "election", 1}},
-     .bend = lose_votes},
+     .mutator = lose_votes},
     {.id = "raft.broadcast-storm",
      .story = "Every follower that accepts an append sends heartbeats of its own to everybody.",
      .exposures = {{"RF-L1", "election", 1}},
-     .bend = impersonate_leader},
+     .mutator = impersonate_leader},
     {.id = "raft.length-only",
      .story =
          "The voter compares only the lengths of the logs: many old entries beat one of a later "
@@ -236,7 +236,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "Refusing a vote restarts the election timer, so a candidate that cannot win keeps "
               "those that can from standing for election.",
      .exposures = {{"RF-L1", "stale-candidate", 1}},
-     .detour = behind<RaftProtocol, QuietedByAnyRequest>},
+     .interceptor = with_interceptor<RaftProtocol, QuietedByAnyRequest>},
     {.id = "raft.count-duplicate-votes",
      .story = "A vote that the network delivers twice is counted twice.",
      .exposures = {{"RF-S1", "duplicate-votes", 1}},
@@ -270,7 +270,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "raft.no-replication",
      .story = "An append carries only type and term, never the entries.",
      .exposures = {{"RF-L2", "replication", 1}},
-     .bend = strip_entries},
+     .mutator = strip_entries},
     {.id = "raft.truncate-always",
      .story = "A follower cuts its log behind every append, even an old one that conflicts with "
               "nothing.",
@@ -301,25 +301,25 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "The client is told that its command is done before any other server has it.",
      .exposures = {{"RF-S8", "partition", 1}},
      .exploration = "early-answer",
-     .bend = acknowledge_first},
+     .mutator = acknowledge_first},
     {.id = "raft.no-persist",
      .story = "Nothing is written to the disk: a restart forgets term, vote and log.",
      .exposures = {{"RF-S1", "double-vote", 1},
                    {"RF-S6", "double-vote", 1},
                    {"RF-S4", "lost-entry", 1}},
      .exploration = "elections",
-     .bend = write_nothing},
+     .mutator = write_nothing},
     {.id = "raft.vote-not-durable",
      .story =
          "The vote is not on the disk: a restarted voter votes a second time in the same term.",
      .exposures = {{"RF-S6", "double-vote", 1}, {"RF-S1", "double-vote", 1}},
      .exploration = "elections",
-     .bend = forget_vote},
+     .mutator = forget_vote},
     {.id = "raft.ack-before-fsync",
      .story = "A follower confirms an entry first and syncs it to its disk afterwards.",
      .exposures = {{"RF-S7", "lost-entry", 1}, {"RF-S4", "lost-entry", 1}},
      .exploration = "lost-power",
-     .bend = properties::sync_last},
+     .mutator = properties::sync_last},
     {.id = "raft.local-read",
      .story = "A leader answers reads from its own state without asking whether it still leads.",
      .exposures = {{"RF-S8", "stale-read", 1}, {"RF-S17", "stale-read", 1}},

@@ -65,16 +65,16 @@ Question read_question(const OwnValues& values) {
   }
   Question question{.view = read_view(values)};
   Incident& incident = question.incident;
-  incident.seed = parse_whole("--seed", last_value(values, "seed", "1"), 0, UINT64_MAX);
+  incident.seed = parse_integer("--seed", last_value(values, "seed", "1"), 0, UINT64_MAX);
   incident.load_percent =
       read_percent("--load", last_value(values, "load", "70%"), {.lowest = 1, .highest = 95});
   incident.left_percent = read_percent("--left", last_value(values, "left", "50%"),
                                        {.highest = 90, .step = 100 / stock_servers});
   incident.seconds = read_trigger(last_value(values, "trigger", "10s"));
   question.naive.tries =
-      static_cast<int>(parse_whole("--tries", last_value(values, "tries", "3"), 1, tries_max));
+      static_cast<int>(parse_integer("--tries", last_value(values, "tries", "3"), 1, tries_max));
   question.naive.layers =
-      static_cast<int>(parse_whole("--layers", last_value(values, "layers", "3"), 1, layers_max));
+      static_cast<int>(parse_integer("--layers", last_value(values, "layers", "3"), 1, layers_max));
   question.budget_percent = read_percent("--budget", last_value(values, "budget", "10%"), {});
   if (question.view == View::rescue && is_given(values, "budget")) {
     throw UsageError("--budget: no system of --rescue has one; give one of the two");

@@ -21,7 +21,7 @@ constexpr std::size_t shown_key_max = 40;
 
 void RegistrySeat::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
   ServiceContext own(context);
-  give(*this, own, from, ServiceProtocol::Message(message));
+  dispatch(*this, own, from, ServiceProtocol::Message(message));
 }
 
 void RegistrySeat::look(AnyContext& context) {
@@ -43,7 +43,7 @@ void RegistrySeat::ask(std::string_view path, std::string_view json, Hear hear) 
 // An answer may lead to the next question, which is added behind.
 void RegistrySeat::hear_answers(ServiceContext& context) {
   for (auto one = questions_.begin(); one != questions_.end();) {
-    one->call->take([&](const Datum& said) { one->hear(context, said); });
+    one->call->take([&](const JsonView& said) { one->hear(context, said); });
     const bool is_over = one->call->is_over() || net::real_now() - one->asked_at > question_timeout;
     one = is_over ? questions_.erase(one) : std::next(one);
   }
@@ -65,7 +65,7 @@ void RegistrySeat::grant(NodeId from, Tenant& tenant) {
       {"ID", std::to_string(etcd_.space().lease(lease))},
       {"TTL",
        std::to_string(seconds)}}.dump();
-  ask("lease/grant", request, [this, from, lease, &tenant](auto& context, const Datum& said) {
+  ask("lease/grant", request, [this, from, lease, &tenant](auto& context, const JsonView& said) {
     const Duration ttl = engines::number_in(said, "TTL") * 1s;
     if (ttl <= 0s || tenant.lease != 0 || tenant.has_left) return;
     tenant = {.registration = tenant.registration,
@@ -78,16 +78,18 @@ void RegistrySeat::grant(NodeId from, Tenant& tenant) {
 
 void RegistrySeat::put(NodeId from, Tenant& tenant) {
   const std::string request = put_request(etcd_.space(), tenant.registration, tenant.lease);
-  ask("kv/put", request, [from, lease = tenant.lease, &tenant](auto& context, const Datum& said) {
-    if (!engines::error_in(said).empty() || tenant.lease != lease) return;
-    tenant.has_key = true;
-    context.send(from, Registered{tenant.registration.instance.id});
-  });
+  ask("kv/put", request,
+      [from, lease = tenant.lease, &tenant](auto& context, const JsonView& said) {
+        if (!engines::error_in(said).empty() || tenant.lease != lease) return;
+        tenant.has_key = true;
+        context.send(from, Registered{tenant.registration.instance.id});
+      });
 }
 
 // A lease that is over cannot be renewed: the instance begins again with a new one.
 void RegistrySeat::renew(NodeId from, Tenant& tenant) {
-  const auto hear = [this, from, lease = tenant.lease, &tenant](auto& context, const Datum& said) {
+  const auto hear = [this, from, lease = tenant.lease, &tenant](auto& context,
+                                                                const JsonView& said) {
     if (!engines::error_in(said).empty() || tenant.lease != lease || tenant.has_left) return;
     if (engines::number_in(said, "TTL") <= 0) {
       tenant.lease = 0;
@@ -106,7 +108,7 @@ void RegistrySeat::handle(ServiceContext& context, NodeId from, const Deregistra
   tenant.has_left = true;
   const Deregistered receipt{message.id};
   if (tenant.lease == 0) return context.send(from, receipt);
-  ask("lease/revoke", lease_request(tenant), [from, receipt](auto& later, const Datum& said) {
+  ask("lease/revoke", lease_request(tenant), [from, receipt](auto& later, const JsonView& said) {
     const std::string error = engines::error_in(said);
     if (error.empty() || error == "requested lease not found") later.send(from, receipt);
   });
@@ -119,7 +121,7 @@ std::string RegistrySeat::lease_request(const Tenant& tenant) const {
 // --- Others look for them ---
 
 void RegistrySeat::handle(ServiceContext& /*context*/, NodeId from, const Lookup& message) {
-  const auto hear = [this, from, message](auto& context, const Datum& said) {
+  const auto hear = [this, from, message](auto& context, const JsonView& said) {
     if (const auto answer = lookup_answer(etcd_.space(), message, said)) {
       context.send(from, *answer);
     }
@@ -142,7 +144,7 @@ void RegistrySeat::hear_watches(ServiceContext& context) {
   for (auto one = watches_.begin(); one != watches_.end();) {
     OpenWatch& open = one->second;
     std::optional<ServiceProtocol::Message> answer;
-    open.call->take([&](const Datum& said) {
+    open.call->take([&](const JsonView& said) {
       if (!answer) answer = watch_answer(etcd_.space(), open.watch, said);
     });
     if (answer) context.send(one->first.first, *answer);
@@ -159,16 +161,16 @@ void RegistrySeat::tell_changes(ServiceContext& context) {
     changes_ = etcd_.call("watch", watch_request(etcd_.space().all_keys(), tenancy_.told));
   }
   bool is_compacted = false;
-  changes_->take([&](const Datum& said) {
+  changes_->take([&](const JsonView& said) {
     is_compacted = is_compacted || engines::is_set_in(said, "canceled");
-    for (const Datum& event : engines::list_in(said, "events")) tell_change(context, event);
+    for (const JsonView& event : engines::list_in(said, "events")) tell_change(context, event);
   });
   if (is_compacted) tenancy_.told = 0;
   if (is_compacted || changes_->is_over()) changes_.reset();
 }
 
-void RegistrySeat::tell_change(ServiceContext& context, const Datum& event) {
-  const Datum key_value = event.member("kv").value_or(event);
+void RegistrySeat::tell_change(ServiceContext& context, const JsonView& event) {
+  const JsonView key_value = event.member("kv").value_or(event);
   tenancy_.told = static_cast<Revision>(engines::number_in(key_value, "mod_revision"));
   const std::string key = etcd_.space().key_in(key_value);
   const auto found = tenancy_.tenants.find(id_in_key(key));

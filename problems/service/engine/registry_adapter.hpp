@@ -49,7 +49,7 @@ class RegistrySeat final : public engines::LiveNode {
   void handle(ServiceContext& context, NodeId from, const Watch& message);
 
  private:
-  using Hear = std::function<void(ServiceContext& context, const Datum& said)>;
+  using Hear = std::function<void(ServiceContext& context, const JsonView& said)>;
   struct Question {
     std::unique_ptr<engines::EtcdCall> call;
     Hear hear;
@@ -70,7 +70,7 @@ class RegistrySeat final : public engines::LiveNode {
   void hear_answers(ServiceContext& context);
   void hear_watches(ServiceContext& context);
   void tell_changes(ServiceContext& context);
-  void tell_change(ServiceContext& context, const Datum& event);
+  void tell_change(ServiceContext& context, const JsonView& event);
 
   engines::Etcd& etcd_;
   Tenancy& tenancy_;

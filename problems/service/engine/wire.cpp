@@ -18,14 +18,14 @@ Json keys_after(const engines::EtcdSpace& space, std::string_view service, const
   return space.keys(key_of(service, id) + '\0', end);
 }
 
-Instance instance_in(const engines::EtcdSpace& space, const Datum& key_value) {
+Instance instance_in(const engines::EtcdSpace& space, const JsonView& key_value) {
   return {id_in_key(space.key_in(key_value)),
           parse_node_id(engines::bytes_in(key_value, "value")).value_or(NodeId{})};
 }
 
 // etcd tells each event, and a caller is told the difference: to come and go is none.
-void add_event(const engines::EtcdSpace& space, const Datum& event, Changes& changes) {
-  const Datum key_value = event.member("kv").value_or(event);
+void add_event(const engines::EtcdSpace& space, const JsonView& event, Changes& changes) {
+  const JsonView key_value = event.member("kv").value_or(event);
   const Instance instance = instance_in(space, key_value);
   changes.revision = static_cast<Revision>(engines::number_in(key_value, "mod_revision"));
   if (is_removal(event)) {
@@ -77,7 +77,7 @@ std::string watch_request(const engines::EtcdSpace& space, const Watch& watch) {
 }
 
 std::optional<ServiceProtocol::Message> lookup_answer(const engines::EtcdSpace& space,
-                                                      const Lookup& lookup, const Datum& said) {
+                                                      const Lookup& lookup, const JsonView& said) {
   // It "has been compacted", or "is a future revision".
   if (engines::error_in(said).starts_with("mvcc: required revision")) {
     return Compacted{lookup.service, lookup.revision};
@@ -87,23 +87,23 @@ std::optional<ServiceProtocol::Message> lookup_answer(const engines::EtcdSpace& 
   Instances list{.service = lookup.service,
                  .revision = lookup.revision == 0 ? latest : lookup.revision,
                  .is_last = !engines::is_set_in(said, "more")};
-  for (const Datum& one : engines::list_in(said, "kvs")) {
+  for (const JsonView& one : engines::list_in(said, "kvs")) {
     list.instances.push_back(instance_in(space, one));
   }
   return list;
 }
 
 std::optional<ServiceProtocol::Message> watch_answer(const engines::EtcdSpace& space, Watch& watch,
-                                                     const Datum& said) {
+                                                     const JsonView& said) {
   if (engines::is_set_in(said, "canceled")) return Compacted{watch.service, watch.revision};
   if (watch.revision == 0) watch.revision = static_cast<Revision>(engines::revision_in(said));
   Changes changes{.service = watch.service, .since = watch.revision};
-  for (const Datum& event : engines::list_in(said, "events")) add_event(space, event, changes);
+  for (const JsonView& event : engines::list_in(said, "events")) add_event(space, event, changes);
   if (changes.joined.empty() && changes.left.empty()) return std::nullopt;
   return changes;
 }
 
-bool is_removal(const Datum& event) {
+bool is_removal(const JsonView& event) {
   return event.member("type").value_or(event).word() == "DELETE";
 }
 

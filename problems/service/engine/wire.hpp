@@ -25,14 +25,14 @@ std::string watch_request(const engines::EtcdSpace& space, const Watch& watch);
 
 // Instances or Compacted; nothing if etcd has failed.
 std::optional<ServiceProtocol::Message> lookup_answer(const engines::EtcdSpace& space,
-                                                      const Lookup& lookup, const Datum& said);
+                                                      const Lookup& lookup, const JsonView& said);
 
 // Changes or Compacted; nothing while the list is as it was. A watch from now on gets its revision
 // from the first thing that etcd says.
 std::optional<ServiceProtocol::Message> watch_answer(const engines::EtcdSpace& space, Watch& watch,
-                                                     const Datum& said);
+                                                     const JsonView& said);
 
 // Of one of the events of a watch.
-bool is_removal(const Datum& event);
+bool is_removal(const JsonView& event);
 
 }  // namespace dsys::service

@@ -23,7 +23,7 @@ void Provider::on_start(ServiceContext& context, std::span<const ServiceProtocol
 
 void Provider::on_message(ServiceContext& context, NodeId from,
                           const ServiceProtocol::Message& message) {
-  if (phase != Phase::stopped) give(*this, context, from, message);
+  if (phase != Phase::stopped) dispatch(*this, context, from, message);
 }
 
 // --- Its life ---

@@ -42,7 +42,7 @@ struct Panics {
   bool knows_somebody = false;
   bool is_dead = false;
 
-  bool arrives(ServiceContext& context, NodeId /*from*/, ServiceProtocol::Message& message) {
+  bool on_receive(ServiceContext& context, NodeId /*from*/, ServiceProtocol::Message& message) {
     const auto* const list = message.as<Instances>();
     if (message.is<Changes>() || (list != nullptr && !list->instances.empty()))
       knows_somebody = true;
@@ -52,7 +52,7 @@ struct Panics {
     }
     return !is_dead;
   }
-  void leaves(Effects& effects) const {
+  void on_effects(Effects& effects) const {
     if (is_dead) effects.clear();
   }
 };
@@ -95,11 +95,11 @@ void forget_starts(const Input& /*input*/, Effects& effects) {
 struct FetchesOnce {
   bool is_open = false;
 
-  bool arrives(ServiceContext& /*context*/, NodeId /*from*/, ServiceProtocol::Message& message) {
+  bool on_receive(ServiceContext& /*context*/, NodeId /*from*/, ServiceProtocol::Message& message) {
     is_open = is_open || message.is<Call>();
     return !is_open || message.is<Call>() || message.is<CallReply>();
   }
-  void leaves(Effects& effects) const {
+  void on_effects(Effects& effects) const {
     if (is_open) properties::drop_sent<Watch>(effects);
   }
 };
@@ -108,14 +108,14 @@ struct FetchesOnce {
 struct WatchesFromNow {
   Revision revision = 0;
 
-  bool arrives(ServiceContext& /*context*/, NodeId /*from*/,
-               ServiceProtocol::Message& message) const {
+  bool on_receive(ServiceContext& /*context*/, NodeId /*from*/,
+                  ServiceProtocol::Message& message) const {
     message.change<Changes>([this](Changes& news) {
       if (news.revision > revision) news.since = revision;
     });
     return true;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     properties::change_sent<Watch>(
         effects, [this](Watch& watch) { revision = std::exchange(watch.revision, 0); });
   }
@@ -198,7 +198,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "\"There is always an instance\": who asks for a service that nobody offers ends the "
               "process.",
      .exposures = {{"SV-S6", "nobody", 1}},
-     .detour = behind<ServiceProtocol, Panics>},
+     .interceptor = with_interceptor<ServiceProtocol, Panics>},
     {.id = "service.alias-list",
      .story =
          "The registry hands out its own list, and no copy: it changes while somebody reads it.",
@@ -212,17 +212,17 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "service.no-heartbeat",
      .story = "\"Instances deregister when they stop\": one that crashes is in the list for ever.",
      .exposures = {{"SV-S13", "silence", 1}, {"SV-S4", "death", 1}},
-     .bend = trust_for_ever,
+     .mutator = trust_for_ever,
      .letter = properties::any_letter},
     {.id = "service.no-timeout",
      .story = "Calls have no time limit: who calls an instance that hangs, hangs.",
      .exposures = {{"SV-S6", "hung", 1}},
-     .bend = wait_for_ever},
+     .mutator = wait_for_ever},
     {.id = "service.fake-call",
      .story = "The call itself is left for later, and returns \"ok\": everything works, and "
               "nothing is done.",
      .exposures = {{"SV-S7", "few-calls", 1}, {"SV-S15", "few-calls", 1}},
-     .bend = call_nobody},
+     .mutator = call_nobody},
     {.id = "service.late-deregister",
      .story = "Who leaves is taken out by its address: the late goodbye of an old process takes "
               "its successor out.",
@@ -233,17 +233,17 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "After a restart the registry counts its revisions from the beginning: one number "
               "names two lists, and a watcher goes on with the wrong one.",
      .exposures = {{"SV-S2", "new-life", 1}, {"SV-S14", "questions", 1}},
-     .bend = forget_starts},
+     .mutator = forget_starts},
     {.id = "service.stale-list",
      .story = "The list is fetched once, and nobody watches it.",
      .exposures = {{"SV-S4", "death", 1}},
-     .detour = behind<ServiceProtocol, FetchesOnce>},
+     .interceptor = with_interceptor<ServiceProtocol, FetchesOnce>},
     {.id = "service.watch-gap",
      .story = "First the list, then a watch \"from now on\": what changed between the two is "
               "missed.",
      .exposures = {{"SV-S12", "late-list", 1}},
      .exploration = "gap",
-     .detour = behind<ServiceProtocol, WatchesFromNow>},
+     .interceptor = with_interceptor<ServiceProtocol, WatchesFromNow>},
     {.id = "service.empty-wipes",
      .story = "The registry comes back empty, and its callers believe it.",
      .exposures = {{"SV-S11", "registry-away", 1}},
@@ -284,7 +284,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "Each attempt has a key of its own: so the service cannot know it again.",
      .exposures = {{"SV-S7", "lost-answers", 1}},
      .exploration = "charge",
-     .bend = name_each_attempt},
+     .mutator = name_each_attempt},
     {.id = "service.retry-storm",
      .story = "Each layer tries three times, whatever the one below it has tried; nobody counts, "
               "and nobody stops.",
@@ -305,12 +305,12 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "An instance that is to stop ends at once, and the registry finds out by itself.",
      .exposures = {{"SV-L3", "rolling", 1}},
      .part = "the instances",
-     .bend = go_without_a_word,
+     .mutator = go_without_a_word,
      .letter = 'p'},
     {.id = "service.label-cardinality",
      .story = "A label of a metric has a value for each request: there are as many time series.",
      .exposures = {{"SV-Q1", "shares", 1}},
-     .bend = label_each_request}};
+     .mutator = label_each_request}};
 
 }  // namespace
 

@@ -234,7 +234,7 @@ Transfer transfer_of(const std::string& word, unsigned participants) {
   };
   if (second == std::string::npos) refuse("must be AMOUNT:FROM:TO, such as 10:n2:n3");
   const auto amount =
-      static_cast<Amount>(parse_whole("--transfer", word.substr(0, first), 1, 1'000'000));
+      static_cast<Amount>(parse_integer("--transfer", word.substr(0, first), 1, 1'000'000));
   const auto named = [&](const std::string& name) {
     for (unsigned i = 2; i <= participants + 1; ++i) {
       if (to_string(node_id('n', i)) == name) return node_id('n', i);
@@ -249,8 +249,8 @@ Transfer transfer_of(const std::string& word, unsigned participants) {
 }
 
 void compare(const OwnValues& values, bool json, Terminal& terminal) {
-  Question question{.seed = parse_whole("--seed", last_value(values, "seed", "1"), 0, UINT32_MAX),
-                    .participants = static_cast<unsigned>(parse_whole(
+  Question question{.seed = parse_integer("--seed", last_value(values, "seed", "1"), 0, UINT32_MAX),
+                    .participants = static_cast<unsigned>(parse_integer(
                         "--participants", last_value(values, "participants", "3"), 2, 8))};
   question.transfer = transfer_of(last_value(values, "transfer", ""), question.participants);
   const std::vector<Situation> all = situations(question);

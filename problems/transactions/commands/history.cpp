@@ -151,7 +151,7 @@ void write_history(const problem::OwnValues& values, bool /*json*/, terminal::Te
   Recorder recorder;
   problem().run(
       scenario, problem::implementation_of(problem(), protocol), {},
-      {.seed = parse_whole("--seed", problem::last_value(values, "seed", "1"), 0, UINT32_MAX),
+      {.seed = parse_integer("--seed", problem::last_value(values, "seed", "1"), 0, UINT32_MAX),
        .faults = problem::all_values(values, "fault")},
       {&recorder});
   recorder.print(terminal);

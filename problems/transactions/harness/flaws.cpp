@@ -173,7 +173,7 @@ void execute_without_vote(Effects& effects) {
 struct ExecutesAtCommit {
   std::map<TransactionId, Prepare> kept;
 
-  bool arrives(BankContext& context, NodeId from, BankProtocol::Message& message) {
+  bool on_receive(BankContext& context, NodeId from, BankProtocol::Message& message) {
     if (const auto* const prepare = message.as<Prepare>()) {
       kept[prepare->transaction] = *prepare;
       context.send(from, VoteReply{.transaction = prepare->transaction, .vote = Vote::yes});
@@ -188,14 +188,14 @@ struct ExecutesAtCommit {
     return true;
   }
 
-  static void leaves(Effects& effects) { execute_without_vote(effects); }
+  static void on_effects(Effects& effects) { execute_without_vote(effects); }
 };
 
 // Says yes without looking, and looks when all have been told that everybody has said yes.
 struct LooksAfterPreCommit {
   std::map<TransactionId, Prepare> kept;
 
-  bool arrives(BankContext& context, NodeId from, BankProtocol::Message& message) {
+  bool on_receive(BankContext& context, NodeId from, BankProtocol::Message& message) {
     if (const auto* const prepare = message.as<Prepare>()) {
       kept[prepare->transaction] = *prepare;
       context.send(from, VoteReply{.transaction = prepare->transaction, .vote = Vote::yes});
@@ -206,15 +206,15 @@ struct LooksAfterPreCommit {
     if (found != kept.end()) message = found->second;
     return true;
   }
-  static void leaves(Effects& effects) { execute_without_vote(effects); }
+  static void on_effects(Effects& effects) { execute_without_vote(effects); }
 };
 
 // Writes down what it was about to do when it has done the first of it.
 struct WritesAfterwards {
   std::vector<SagaBegun> kept;
 
-  static bool arrives(BankContext&, NodeId, BankProtocol::Message&) { return true; }
-  void leaves(Effects& effects) {
+  static bool on_receive(BankContext&, NodeId, BankProtocol::Message&) { return true; }
+  void on_effects(Effects& effects) {
     Effects changed;
     for (const Effect& effect : effects) {
       const auto* const write = std::get_if<Write>(&effect);
@@ -238,11 +238,11 @@ struct WritesAfterwards {
 struct GivesUp {
   std::map<TransactionId, int> tries;  // to undo a step, since one was undone
 
-  bool arrives(BankContext&, NodeId, BankProtocol::Message& message) {
+  bool on_receive(BankContext&, NodeId, BankProtocol::Message& message) {
     if (const auto* const reply = message.as<StepReply>()) tries.erase(reply->transaction);
     return true;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     constexpr int most = 3;
     const bool is_enough = std::any_of(effects.begin(), effects.end(), [&](const Effect& effect) {
       const auto* const request = properties::sent_message<StepRequest>(effect);
@@ -260,13 +260,13 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
          "\"One lock around all updates is enough\": it keeps others out, but each participant is "
          "told to commit at once, whatever the others will say.",
      .exposures = {{"TX-S1", "one-no", 1}, {"TX-S3", "one-no", 1}},
-     .bend = commit_each_at_once},
+     .mutator = commit_each_at_once},
     {.id = "tx.execute-at-commit",
      .story =
          "A participant says yes without looking, and executes the transaction when it is told "
          "to commit: then it may fail.",
      .exposures = {{"TX-S1", "one-no", 1}, {"TX-S5", "one-no", 1}},
-     .detour = behind<BankProtocol, ExecutesAtCommit>},
+     .interceptor = with_interceptor<BankProtocol, ExecutesAtCommit>},
     {.id = "tx.vote-count",
      .story = "The coordinator commits when a majority has voted yes.",
      .exposures = {{"TX-S1", "one-no", 1}, {"TX-S3", "one-no", 1}},
@@ -297,26 +297,26 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "A participant votes yes and writes nothing down: after a restart it knows of no "
               "promise.",
      .exposures = {{"TX-S5", "lost-promise", 1}, {"TX-L1", "lost-promise", 1}},
-     .bend = promise_in_memory},
+     .mutator = promise_in_memory},
     {.id = "tx.send-before-log",
      .story = "The coordinator tells the participants to commit, and writes it down afterwards.",
      .exposures = {{"TX-S1", "first-word", 1},
                    {"TX-S2", "first-word", 1},
                    {"TX-S7", "first-word", 1}},
      .exploration = "lost-power",
-     .bend = sync_after<Decision>},
+     .mutator = sync_after<Decision>},
     {.id = "tx.ack-before-fsync",
      .story = "A participant acknowledges a commit, and writes it down afterwards: by then the "
               "coordinator has forgotten it.",
      .exposures = {{"TX-S1", "last-word", 1}, {"TX-S10", "last-word", 1}},
      .exploration = "lost-power",
-     .bend = sync_after<Acknowledgement>},
+     .mutator = sync_after<Acknowledgement>},
     {.id = "tx.same-numbers",
      .story =
          "After a restart the coordinator counts its transactions from the beginning: old messages "
          "are taken for new ones.",
      .exposures = {{"TX-S2", "old-request", 1}, {"TX-S13", "old-request", 1}},
-     .bend = never_write<NewSeries>},
+     .mutator = never_write<NewSeries>},
     {.id = "tx.read-indoubt",
      .story = "After a restart a participant knows what it has promised, and has lost its locks.",
      .exposures = {{"TX-S8", "second-buyer", 1}},
@@ -325,18 +325,18 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .story = "The coordinator has no time limit for votes: if each of two transactions waits for "
               "a lock of the other, it waits for ever.",
      .exposures = {{"TX-L1", "deadlock", 1}},
-     .bend = wait_for_ever},
+     .mutator = wait_for_ever},
     {.id = "tx.saga-log-after",
      .story =
          "The orchestrator of a saga asks for a step, and writes the saga down when it is made.",
      .exposures = {{"SG-S1", "first-step", 1}, {"SG-S4", "first-step", 1}},
-     .detour = behind<BankProtocol, WritesAfterwards>},
+     .interceptor = with_interceptor<BankProtocol, WritesAfterwards>},
     {.id = "tx.dual-write",
      .story =
          "The orchestrator writes that a step is made, and then asks for the next one: after a "
          "crash in between nobody does.",
      .exposures = {{"TX-L1", "booking", 1}},
-     .bend = wait_after_restart},
+     .mutator = wait_after_restart},
     {.id = "tx.pivot-wrong",
      .story = "What cannot be undone comes before what can still fail: the tickets are in the post "
               "when the money is missing.",
@@ -354,7 +354,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
      .exposures = {{"SG-S1", "lost-refund", 1},
                    {"TX-L1", "lost-refund", 1},
                    {"SG-L1", "lost-refund", 1}},
-     .detour = behind<BankProtocol, GivesUp>},
+     .interceptor = with_interceptor<BankProtocol, GivesUp>},
     {.id = "tx.compensation-not-idempotent",
      .story = "A service undoes a step each time that it is asked to.",
      .exposures = {{"SG-S2", "lost-refund", 1}},
@@ -385,8 +385,8 @@ std::vector<Flaw> three_phase_flaws() {
            .exposures = {{"TX-S1", "one-no", 1}},
            .exploration = {},
            .replaced = 1,
-           .implementation = properties::crooked(three_phase, 'n', nullptr,
-                                                 behind<BankProtocol, LooksAfterPreCommit>)}};
+           .implementation = properties::with_wrappers(
+               three_phase, 'n', nullptr, with_interceptor<BankProtocol, LooksAfterPreCommit>)}};
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ std::optional<Call> call_of_request(const LockProtocol::Message& message) {
 // A client's request comes to its handler over a connection, and in its turn.
 void Server::on_message(LockContext& context, NodeId from, const Message& message) {
   const std::optional<Call> call = call_of_request(message);
-  if (!call) return give(*this, context, from, message);
+  if (!call) return dispatch(*this, context, from, message);
   const auto found = connections.find(from);
   if (found == connections.end()) return context.send(from, ConnectionClosed{*call});
   if (!is_serving(context)) return close_connection(context, from);
@@ -45,7 +45,7 @@ void Server::on_message(LockContext& context, NodeId from, const Message& messag
   if (connection.awaited != 0 && !may_overtake) {
     connection.queued.push_back(message);
   } else {
-    give(*this, context, from, message);
+    dispatch(*this, context, from, message);
   }
 }
 
@@ -304,7 +304,7 @@ void Server::serve_queued(LockContext& context, NodeId client) {
     if (connection.awaited != 0 || connection.queued.empty()) return;
     const Message next = connection.queued.front();
     connection.queued.erase(connection.queued.begin());
-    give(*this, context, client, next);
+    dispatch(*this, context, client, next);
   }
 }
 

@@ -114,7 +114,7 @@ struct EntersUnseen {
   Call asked = 0;              // by which it asked to be told
   std::uint64_t withheld = 0;  // events of this connection
 
-  bool arrives(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& message) {
+  bool on_receive(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& message) {
     if (const auto* const created = message.as<CreateResponse>()) {
       own = name_of_path(created->path);
     } else if (message.is<ConnectResponse>()) {
@@ -128,7 +128,7 @@ struct EntersUnseen {
     return true;
   }
 
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (const Effect& effect : effects) {
       const auto* const request = sent_message<ExistsRequest>(effect);
       if (request != nullptr && request->watch) asked = request->call;
@@ -140,7 +140,7 @@ struct EntersUnseen {
 struct WatchesDirectory {
   std::optional<ExistsRequest> asked;
 
-  bool arrives(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& message) {
+  bool on_receive(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& message) {
     const auto* const listed = message.as<GetChildrenResponse>();
     const bool is_answer = asked && listed != nullptr && listed->call == asked->call;
     if (!is_answer) return true;
@@ -153,7 +153,7 @@ struct WatchesDirectory {
     return true;
   }
 
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (Effect& effect : effects) {
       const auto* const request = sent_message<ExistsRequest>(effect);
       if (request == nullptr || !request->watch) continue;
@@ -167,12 +167,12 @@ struct WatchesDirectory {
 struct BelievesWhatItAskedFor {
   Duration asked{};
 
-  bool arrives(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& message) {
+  bool on_receive(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& message) {
     message.change<ConnectResponse>([&](ConnectResponse& response) { response.timeout = asked; });
     return true;
   }
 
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (const Effect& effect : effects) {
       const auto* const request = sent_message<ConnectRequest>(effect);
       if (request != nullptr) asked = request->timeout;
@@ -182,11 +182,12 @@ struct BelievesWhatItAskedFor {
 
 // Never compares what a ping says was sent with what has come.
 struct TrustsItsEvents {
-  static bool arrives(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& message) {
+  static bool on_receive(LockContext& /*context*/, NodeId /*from*/,
+                         LockProtocol::Message& message) {
     message.change<PingResponse>([](PingResponse& ping) { ping.events = 0; });
     return true;
   }
-  static void leaves(Effects& /*effects*/) {}
+  static void on_effects(Effects& /*effects*/) {}
 };
 
 // Takes the end of a session for the end of the round, also while it only waits.
@@ -194,13 +195,13 @@ struct BeginsAnew {
   std::string wanted;  // the lock; none: it does not wait
   bool has_lost_session = false;
 
-  bool arrives(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& message) {
+  bool on_receive(LockContext& /*context*/, NodeId /*from*/, LockProtocol::Message& message) {
     const auto* const response = message.as<ConnectResponse>();
     has_lost_session = response != nullptr && response->session == 0 && !wanted.empty();
     return true;
   }
 
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     if (std::exchange(has_lost_session, false)) {
       effects.insert(effects.begin(), Emit{LockProtocol::Output(Requested{wanted}).shared()});
     }
@@ -219,7 +220,7 @@ template <typename First>
 struct Unlocking {
   std::optional<DeleteRequest> pending;
 
-  bool arrives(LockContext& context, NodeId from, LockProtocol::Message& message) {
+  bool on_receive(LockContext& context, NodeId from, LockProtocol::Message& message) {
     renumber(message, [](Call call) { return call / 2; });
     const auto* const listed = message.as<GetChildrenResponse>();
     if (pending && listed != nullptr && listed->call == pending->call) {
@@ -234,7 +235,7 @@ struct Unlocking {
     return true;
   }
 
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (Effect& effect : effects) {
       auto* const sent = std::get_if<Send>(&effect);
       if (sent == nullptr) continue;
@@ -302,7 +303,7 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
          "All waiters watch the directory: each newcomer and each release wakes them all, and all "
          "list again.",
      .exposures = {{"ZK-L4", "crowd", 1}},
-     .detour = behind<LockProtocol, WatchesDirectory>},
+     .interceptor = with_interceptor<LockProtocol, WatchesDirectory>},
     {.id = "zk.watch-lowest",
      .story = "All waiters watch the first znode: each release wakes them all.",
      .exposures = {{"ZK-L4", "crowd", 1}},
@@ -312,29 +313,29 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
               "given up, and the owner is still there.",
      .exposures = {{"ZK-S1", "give-up", 1}},
      .exploration = "give-up",
-     .detour = behind<LockProtocol, EntersUnseen>},
+     .interceptor = with_interceptor<LockProtocol, EntersUnseen>},
     {.id = "zk.exists-race",
      .story = "The znode before its own went between the listing and the watch: the client waits "
               "for an event that never comes.",
      .exposures = {{"ZK-L5", "vanishing", 1}},
-     .bend = wait_for_missing},
+     .mutator = wait_for_missing},
     {.id = "zk.event-thread",
      .story = "The watcher asks the ensemble and waits for the answer, which stands in the queue "
               "of events behind it.",
      .exposures = {{"ZK-L2", "queue", 1}},
-     .bend = ask_in_callback},
+     .mutator = ask_in_callback},
     {.id = "zk.lost-event",
      .story =
          "Nobody compares the events that a ping counts with those that have come: when one is "
          "lost, the client waits for it for ever.",
      .exposures = {{"ZK-L5", "lost-event", 1}},
-     .detour = behind<LockProtocol, TrustsItsEvents>},
+     .interceptor = with_interceptor<LockProtocol, TrustsItsEvents>},
     {.id = "zk.requested-again",
      .story =
          "A waiter whose session has ended takes its round for over, and asks as if it had not "
          "waited.",
      .exposures = {{"ZK-S10", "left-waiting", 1}},
-     .detour = behind<LockProtocol, BeginsAnew>},
+     .interceptor = with_interceptor<LockProtocol, BeginsAnew>},
     {.id = "zk.timeout-leaves-node",
      .story = "A client that gives up leaves its znode behind: later that znode is the first, and "
               "nobody uses the lock.",
@@ -343,17 +344,17 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "zk.discard-name",
      .story = "The name that the ensemble gave is thrown away: the client cannot delete its znode.",
      .exposures = {{"ZK-S4", "queue", 1}, {"ZK-L2", "queue", 1}},
-     .bend = forget_number},
+     .mutator = forget_number},
     {.id = "zk.delete-by-name",
      .story = "A client deletes the first znode of the queue instead of its own. So a waiter that "
               "gives up deletes the owner's.",
      .exposures = {{"ZK-S4", "give-up", 1}},
      .exploration = "give-up",
-     .detour = behind<LockProtocol, Unlocking<AskForQueue>>},
+     .interceptor = with_interceptor<LockProtocol, Unlocking<AskForQueue>>},
     {.id = "zk.persistent",
      .story = "The znode is not ephemeral: when its owner crashes it stays for ever.",
      .exposures = {{"ZK-L1", "holder-crash", 1}},
-     .bend = stay_for_ever},
+     .mutator = stay_for_ever},
     {.id = "zk.retry-create",
      .story = "After a lost answer the client creates again without a search: it waits behind its "
               "own first znode.",
@@ -380,13 +381,13 @@ const std::vector<properties::FlawRow<Rules>> flaw_rows{
     {.id = "zk.session-too-short",
      .story = "The client goes by the timeout that it has asked for, and not by what was granted.",
      .exposures = {{"ZK-L7", "leader-change", 1}, {"ZK-S5", "long-session", 1}},
-     .detour = behind<LockProtocol, BelievesWhatItAskedFor>},
+     .interceptor = with_interceptor<LockProtocol, BelievesWhatItAskedFor>},
     {.id = "zk.shared-session",
      .story = "To give one lock back the client closes its session, and loses the other lock that "
               "it took in it.",
      .exposures = {{"ZK-S5", "errand", 1}},
      .exploration = "errand",
-     .detour = behind<LockProtocol, Unlocking<CloseSession>>},
+     .interceptor = with_interceptor<LockProtocol, Unlocking<CloseSession>>},
     {.id = "zk.no-fencing",
      .story = "The resource is shown no token, so it cannot tell a late writer from the owner.",
      .exposures = {{"ZK-S2", "late-write", 1}, {"ZK-S3", "queue", 1}},

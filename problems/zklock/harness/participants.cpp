@@ -18,11 +18,11 @@ namespace {
 struct Notice {
   std::vector<Tasked> tasks;
 
-  static bool arrives(LockContext& /*context*/, NodeId /*from*/,
-                      LockProtocol::Message& /*message*/) {
+  static bool on_receive(LockContext& /*context*/, NodeId /*from*/,
+                         LockProtocol::Message& /*message*/) {
     return true;
   }
-  void leaves(Effects& effects) {
+  void on_effects(Effects& effects) {
     for (const Tasked& task : tasks) effects.push_back(Emit{LockProtocol::Output(task).shared()});
     tasks.clear();
   }
@@ -149,7 +149,7 @@ Cast tasked_cast(const Implementation& players, const std::vector<LockConfig>& c
   }
   Cast cast = cast_of(players, configs, given);
   NodeFactory& resource = cast[given.servers.size()].factory;
-  resource = behind<LockProtocol>(resource, notice);
+  resource = with_interceptor<LockProtocol>(resource, notice);
   return cast;
 }
 

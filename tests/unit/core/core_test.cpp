@@ -96,7 +96,7 @@ TEST_CASE("what somebody else wrote is printable, and every character is one") {
 }
 
 TEST_CASE("a name is compared in small letters, or by its letters and digits alone") {
-  CHECK(in_small_letters("Two-Minute \u00dc") == "two-minute \u00dc");
+  CHECK(to_lower("Two-Minute \u00dc") == "two-minute \u00dc");
   CHECK(bare_letters("en_US.UTF-8") == "enusutf8");
 }
 

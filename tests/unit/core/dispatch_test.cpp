@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace dsys::give_test {
+namespace dsys::dispatch_test {
 namespace {
 
 DSYS_EMPTY(Ping)
@@ -65,36 +65,36 @@ static_assert(!accepts_message<CatchesAll, Pong>);
 struct LooksFirst : Careful {
   void on_message(Heard& heard, NodeId from, const Message& message) {
     heard += "looks at ";
-    give(*this, heard, from, message);
+    dispatch(*this, heard, from, message);
   }
   void on_timer(Heard& heard, const Timer& timer) {
     heard += ", then at";
-    give(*this, heard, timer);
+    dispatch(*this, heard, timer);
   }
 };
 
 TEST_CASE("what a node names comes to its handler, and a message for another role is dropped") {
   Careful node;
   Heard heard;
-  wake(node, heard, sender, Message(Ping{}));
-  wake(node, heard, sender, Message(Pong{}));
-  wake(node, heard, Timer(Tick{}));
+  dispatch_input(node, heard, sender, Message(Ping{}));
+  dispatch_input(node, heard, sender, Message(Pong{}));
+  dispatch_input(node, heard, Timer(Tick{}));
   CHECK(heard == "n2 tick");
 }
 
 TEST_CASE("a node fails when a timer expires that it has not named") {
   Careful node;
   Heard heard;
-  CHECK_THROWS_AS(wake(node, heard, Timer(Tock{})), BrokenInvariant);
+  CHECK_THROWS_AS(dispatch_input(node, heard, Timer(Tock{})), BrokenInvariant);
 }
 
 TEST_CASE("what a node does before any handler is done first") {
   LooksFirst node;
   Heard heard;
-  wake(node, heard, sender, Message(Ping{}));
-  wake(node, heard, Timer(Tick{}));
+  dispatch_input(node, heard, sender, Message(Ping{}));
+  dispatch_input(node, heard, Timer(Tick{}));
   CHECK(heard == "looks at n2, then at tick");
 }
 
 }  // namespace
-}  // namespace dsys::give_test
+}  // namespace dsys::dispatch_test

@@ -95,9 +95,9 @@ TEST_CASE("base64 is that of RFC 4648, there and back") {
   CHECK(engines::base64("f") == "Zg==");
   CHECK(engines::base64("fooba") == "Zm9vYmE=");
   CHECK(engines::base64("\xFB\xFF\xFE") == "+//+");
-  DatumReader reader(Syntax::json);
-  REQUIRE(reader.read(R"({"key":"+//+Zm9vYg=="})", true) == DatumReader::Found::whole);
-  CHECK(engines::bytes_in(reader.datum(), "key") == std::string("\xFB\xFF\xFE") + "foob");
+  JsonReader reader(Syntax::json);
+  REQUIRE(reader.read(R"({"key":"+//+Zm9vYg=="})", true) == JsonReader::Found::whole);
+  CHECK(engines::bytes_in(reader.view(), "key") == std::string("\xFB\xFF\xFE") + "foob");
 }
 
 }  // namespace dsys::net

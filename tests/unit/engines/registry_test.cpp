@@ -17,10 +17,10 @@ const engines::EtcdSpace registry_space{.prefix = "r/"};
 // Nothing if the answer is none, or of another type.
 template <typename Wanted>
 std::optional<Wanted> answered(auto translate, auto& question, std::string_view said) {
-  DatumReader reader(Syntax::json);
-  REQUIRE(reader.read(said, false) == DatumReader::Found::whole);
+  JsonReader reader(Syntax::json);
+  REQUIRE(reader.read(said, false) == JsonReader::Found::whole);
   const std::optional<ServiceProtocol::Message> answer =
-      translate(registry_space, question, reader.datum());
+      translate(registry_space, question, reader.view());
   if (!answer || !answer->is<Wanted>()) return std::nullopt;
   return *answer->as<Wanted>();
 }

@@ -30,10 +30,10 @@ struct WitnessBench {
 
   template <typename Output>
   std::optional<Output> told(Time now = {}) {
-    const Moment moment{.now = now};
+    const HandlerEnvironment environment{.now = now};
     Random random{1};
     Effects effects;
-    LockContext context(moment, random, effects);
+    LockContext context(environment, random, effects);
     witness.tell_grant(context, n1, {.id = 7, .ttl = 5});
     witness.tell(context);
     for (const Effect& effect : effects) {

@@ -119,10 +119,10 @@ struct AfterALostAnswer {
   }
 
   Outputs told() {
-    const Moment moment{.self = s1};
+    const HandlerEnvironment environment{.self = s1};
     Random chance(1);
     Effects effects;
-    AnyContext any(moment, chance, effects);
+    AnyContext any(environment, chance, effects);
     LockContext context(any);
     witness.tell(context);
     Outputs all;

@@ -6,17 +6,17 @@
 #include <string>
 #include <string_view>
 
-namespace dsys::datum_test {
+namespace dsys::json_view_test {
 namespace {
 
 std::string read(Syntax syntax, std::string_view text) {
-  DatumReader reader(syntax);
+  JsonReader reader(syntax);
   switch (reader.read(text, true)) {
-    case DatumReader::Found::whole:
-      return reader.datum().text();
-    case DatumReader::Found::unfinished:
+    case JsonReader::Found::whole:
+      return reader.view().text();
+    case JsonReader::Found::unfinished:
       return "unfinished";
-    case DatumReader::Found::fault:
+    case JsonReader::Found::fault:
       return reader.complaint();
   }
   return "";
@@ -80,37 +80,37 @@ TEST_CASE("what is no value is refused, and what ends too early may go on") {
   const std::string_view whole = R"({"a":["b\"c",12,true],"d":null})";
   for (std::size_t size = 0; size < whole.size(); ++size) {
     CAPTURE(size);
-    DatumReader reader(Syntax::json);
-    CHECK(reader.read(whole.substr(0, size), false) == DatumReader::Found::unfinished);
+    JsonReader reader(Syntax::json);
+    CHECK(reader.read(whole.substr(0, size), false) == JsonReader::Found::unfinished);
   }
 }
 
 TEST_CASE("parts of a value") {
-  DatumReader reader(Syntax::edn);
-  REQUIRE(reader.read("[:r \"x\" [1 2] 9] and more", false) == DatumReader::Found::whole);
+  JsonReader reader(Syntax::edn);
+  REQUIRE(reader.read("[:r \"x\" [1 2] 9] and more", false) == JsonReader::Found::whole);
   CHECK(reader.length() == 16);
-  const Datum datum = reader.datum();
-  CHECK(datum.size() == 4);
-  CHECK(datum[0].word() == "r");
-  CHECK(datum[1].word() == "x");
-  CHECK(datum[2][1].whole_number() == 2);
-  CHECK(datum[3].whole_number() == 9);
-  CHECK(datum[2].word().empty());
+  const JsonView view = reader.view();
+  CHECK(view.size() == 4);
+  CHECK(view[0].word() == "r");
+  CHECK(view[1].word() == "x");
+  CHECK(view[2][1].integer() == 2);
+  CHECK(view[3].integer() == 9);
+  CHECK(view[2].word().empty());
 }
 
 TEST_CASE("a member is found by its name, and what it holds is as it was written") {
-  DatumReader reader(Syntax::json);
+  JsonReader reader(Syntax::json);
   REQUIRE(reader.read(R"({"a":[1.0, {}],"b\u0063":"x\ty","n":18446744073709551615})", true) ==
-          DatumReader::Found::whole);
-  const Datum datum = reader.datum();
-  CHECK(datum.member("a")->source() == "[1.0, {}]");
-  CHECK(datum.member("bc")->unescaped() == "x\ty");
-  CHECK(datum.member("bc")->is_text("x\ty"));
-  CHECK(datum.member("bc")->source() == R"("x\ty")");
-  CHECK(datum.member("n")->unsigned_number() == 18446744073709551615U);
-  CHECK_FALSE(datum.member("n")->whole_number());
-  CHECK_FALSE(datum.member("x\ty"));
-  CHECK_FALSE(datum.member("a")->member("a"));
+          JsonReader::Found::whole);
+  const JsonView view = reader.view();
+  CHECK(view.member("a")->source() == "[1.0, {}]");
+  CHECK(view.member("bc")->unescaped() == "x\ty");
+  CHECK(view.member("bc")->is_text("x\ty"));
+  CHECK(view.member("bc")->source() == R"("x\ty")");
+  CHECK(view.member("n")->unsigned_number() == 18446744073709551615U);
+  CHECK_FALSE(view.member("n")->integer());
+  CHECK_FALSE(view.member("x\ty"));
+  CHECK_FALSE(view.member("a")->member("a"));
 }
 
-}  // namespace dsys::datum_test
+}  // namespace dsys::json_view_test

@@ -20,7 +20,7 @@ struct ReadTable {
   bool says(std::string_view part) const { return said.find(part) != std::string::npos; }
 };
 
-ReadTable read_table(const std::string& text, const Wish& wish = {}) {
+ReadTable read_table(const std::string& text, const LayoutRequest& wish = {}) {
   const SavedFile file(text);
   try {
     Input input(file.path());

@@ -35,10 +35,10 @@ unsigned stage_of(const RemoveNode&) {
 // Hears only what its stage is about; before stage 3 it has no disk.
 template <unsigned stage>
 struct CutToStage {
-  bool arrives(RingContext&, NodeId, RingProtocol::Message& message) const {
+  bool on_receive(RingContext&, NodeId, RingProtocol::Message& message) const {
     return message.visit([](const auto& one) { return stage_of(one) <= stage; });
   }
-  void leaves(Effects& effects) const {
+  void on_effects(Effects& effects) const {
     if (stage >= 3) return;
     std::erase_if(effects, [](const auto& one) {
       return std::holds_alternative<Write>(one) || std::holds_alternative<Sync>(one);
@@ -49,7 +49,7 @@ struct CutToStage {
 template <unsigned stage>
 grading::Grade grade_of_stage() {
   const auto cut = implementation<Setup>([](NodeId self, const Setup& setup) {
-    return behind<RingProtocol, CutToStage<stage>>(problem().reference(self, setup));
+    return with_interceptor<RingProtocol, CutToStage<stage>>(problem().reference(self, setup));
   });
   return grading::grade(
       problem().rubric,
