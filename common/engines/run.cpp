@@ -29,7 +29,7 @@ Setting setting_of(const Offer& offer) {
   return setting;
 }
 
-class LiveRun final : public properties::Stage, public Observer {
+class LiveRun final : public properties::RunDriver, public Observer {
  public:
   LiveRun(const Offer& offer, problem::RunRequest request, const Audience& audience)
       : offer_(offer),
@@ -54,9 +54,9 @@ class LiveRun final : public properties::Stage, public Observer {
       const net::Address address = scraped_.emplace(*offer_.metrics_port).address();
       opening_.metrics_url = fmt::format("http://{}/metrics", address.text);
     }
-    request_.options.stage = this;
-    request_.options.on_outset = [this](const properties::Outset& outset) {
-      opening_.outset = outset;
+    request_.options.driver = this;
+    request_.options.on_run_start = [this](const properties::RunStart& run_start) {
+      opening_.run_start = run_start;
     };
     const Implementation given = implementation_of(offer_.problem, request_);
     const Implementation nodes(
@@ -68,7 +68,7 @@ class LiveRun final : public properties::Stage, public Observer {
             .entries = recorder.take()};
   }
 
-  void recast(std::vector<simulator::Participant>& cast) override {
+  void replace_nodes(std::vector<simulator::Participant>& cast) override {
     Reach reach{offer_.system.title};
     if (setting_.members > 1) reach.members.emplace_back("leader");
     bool has_players = false;
@@ -96,7 +96,7 @@ class LiveRun final : public properties::Stage, public Observer {
     reach.fit(request_.options, scenario_);
   }
 
-  void play(simulator::World& world, Duration length) override {
+  void drive(simulator::World& world, Duration length) override {
     venue_->open();
     try {
       opening_.who = venue_->who();

@@ -11,7 +11,7 @@ namespace dsys::engines {
 
 // What is known of a run when its system serves, before its first event.
 struct Opening {
-  properties::Outset outset;
+  properties::RunStart run_start;
   std::string who;
   std::vector<NodeId> servers;  // the seats that are processes
   std::string metrics_url;      // empty: none are served

@@ -156,7 +156,7 @@ class Examiner {
         consider(std::move(loss));
       }
     }
-    if (!is_mine || !outcome.result.ending.exhausted) return;
+    if (!is_mine || !outcome.result.run_end.exhausted) return;
     // Of a run that was cut short nobody can say what would have come in the end.
     for (const std::string_view property : check_->properties) {
       const bool is_undecided =
@@ -190,7 +190,7 @@ class Examiner {
       if (run.scenario != scenario || run.kind != kind || run.misfortune) continue;
       const properties::Verdict& verdict = verdict_of(outcomes_[i].result, witness);
       if (verdict.outcome == properties::Verdict::Outcome::seen) return;
-      const bool was_cut = outcomes_[i].result.ending.exhausted;
+      const bool was_cut = outcomes_[i].result.run_end.exhausted;
       const auto lost_by = was_cut ? Loss::Kind::storm : Loss::Kind::not_seen;
       if (!unseen) unseen = with(loss_of(run, lost_by), verdict);
     }

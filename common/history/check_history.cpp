@@ -46,8 +46,8 @@ HistoryCounts read_all(Pairing pairing, const RecordReader& reader, Ticker& tick
 
 int judge_and_report(const HistoryOptions& options, Terminal& terminal) {
   Origins origins;
-  const JudgeSetting setting{model_named(options.model), options, origins};
-  const std::unique_ptr<HistoryJudge> judge = setting.model.judge(setting);
+  const CheckerContext setting{model_named(options.model), options, origins};
+  const std::unique_ptr<HistoryChecker> checker = setting.model.checker(setting);
   RecordReader reader(file_of(options), origins);
   std::optional<Terminal> html;  // a file that cannot be written is refused before the work
   std::optional<Terminal> svg;
@@ -59,11 +59,11 @@ int judge_and_report(const HistoryOptions& options, Terminal& terminal) {
   const bool is_typed = options.file == "-" && isatty(STDIN_FILENO) != 0;
   if (!is_typed) ticker.start();
   const MemoryLimit limit(options.memory);  // after the ticker, whose stack is hardly used
-  HistoryCounts counts =
-      read_all(Pairing(setting, reader, *judge, html || svg ? &drawing : nullptr), reader, ticker);
-  judge->decide(counts.notes);
+  HistoryCounts counts = read_all(
+      Pairing(setting, reader, *checker, html || svg ? &drawing : nullptr), reader, ticker);
+  checker->decide(counts.notes);
   ticker.stop();
-  const HistoryReport report = judge->report(counts, terminal);
+  const HistoryReport report = checker->report(counts, terminal);
   const auto write = [](Terminal& file, const std::string& text) {
     file.line(text);
     file.finish();

@@ -53,12 +53,12 @@ struct HistoryReport {
 // operation that was begun and not yet ended, and has its `f`, which is one of the model's; one
 // that is never ended has an unknown outcome. Values that a model does not understand are refused
 // with HistoryLine::refuse.
-class HistoryJudge {
+class HistoryChecker {
  public:
-  HistoryJudge() = default;
-  HistoryJudge(const HistoryJudge&) = delete;
-  HistoryJudge& operator=(const HistoryJudge&) = delete;
-  virtual ~HistoryJudge() = default;
+  HistoryChecker() = default;
+  HistoryChecker(const HistoryChecker&) = delete;
+  HistoryChecker& operator=(const HistoryChecker&) = delete;
+  virtual ~HistoryChecker() = default;
 
   // Operations are numbered from 0 in the order in which they begin. A completion without an
   // invocation is given to both.
@@ -72,13 +72,13 @@ class HistoryJudge {
   virtual HistoryReport report(const HistoryCounts& counts, Terminal& terminal) const = 0;
 };
 
-struct JudgeSetting;
+struct CheckerContext;
 
 struct HistoryModel {
   std::string_view name;
   std::string_view summary;  // for --help
   std::vector<std::string_view> operations;
-  std::unique_ptr<HistoryJudge> (*judge)(const JudgeSetting& setting) = nullptr;
+  std::unique_ptr<HistoryChecker> (*checker)(const CheckerContext& setting) = nullptr;
   std::string_view other_name;    // Maelstrom's
   bool needs_key = false;         // which is a member, or the first of two in the value
   bool needs_invocations = true;  // since it matters when an operation began
@@ -88,7 +88,7 @@ struct HistoryModel {
 };
 
 // All of it outlives the judge.
-struct JudgeSetting {
+struct CheckerContext {
   const HistoryModel& model;
   const HistoryOptions& options;
   const Origins& origins;
@@ -100,9 +100,9 @@ std::span<const HistoryModel> history_models();
 const HistoryModel& model_named(std::string_view name);
 
 // The judge of a register, a map, a lock or a queue: whether the history is linearizable.
-std::unique_ptr<HistoryJudge> object_judge(const JudgeSetting& setting);
+std::unique_ptr<HistoryChecker> object_checker(const CheckerContext& setting);
 
 // The judge of transactions: which isolation levels the history rules out.
-std::unique_ptr<HistoryJudge> transaction_judge(const JudgeSetting& setting);
+std::unique_ptr<HistoryChecker> transaction_checker(const CheckerContext& setting);
 
 }  // namespace dsys::history

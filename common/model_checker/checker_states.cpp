@@ -14,7 +14,7 @@ std::uint64_t cache_key(std::uint32_t state, std::uint32_t key) {
 }  // namespace
 
 std::uint32_t CheckerStates::intern(std::uint32_t property,
-                                    std::unique_ptr<properties::Judge> checker) {
+                                    std::unique_ptr<properties::Checker> checker) {
   std::string bytes = encoded(property);
   checker->encode_to(bytes);
   const auto [found, is_new] =
@@ -25,7 +25,7 @@ std::uint32_t CheckerStates::intern(std::uint32_t property,
 
 CheckerStates::Transition CheckerStates::observe(std::uint32_t state,
                                                  std::span<const Event> events) {
-  std::unique_ptr<properties::Judge> checker = states_[state].checker->clone();
+  std::unique_ptr<properties::Checker> checker = states_[state].checker->clone();
   std::uint32_t accepted = 0;
   while (accepted < events.size() && !checker->observe(events[accepted])) ++accepted;
   return {.next = intern(states_[state].property, std::move(checker)), .accepted = accepted};

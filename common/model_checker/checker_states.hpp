@@ -23,7 +23,7 @@ class CheckerStates {
   };
 
   // The number of this state of the checker for the property at that index.
-  std::uint32_t intern(std::uint32_t property, std::unique_ptr<properties::Judge> checker);
+  std::uint32_t intern(std::uint32_t property, std::unique_ptr<properties::Checker> checker);
 
   // Feeds the events to a checker, up to and including the first one that violates its property.
   Transition observe(std::uint32_t state, std::span<const Event> events);
@@ -37,7 +37,7 @@ class CheckerStates {
  private:
   struct State {
     std::uint32_t property = 0;
-    std::unique_ptr<properties::Judge> checker;
+    std::unique_ptr<properties::Checker> checker;
   };
 
   std::vector<State> states_;

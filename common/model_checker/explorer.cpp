@@ -14,17 +14,17 @@ Explorer::Explorer(const Exploration& exploration, const Implementation& impleme
     seats_.push_back({one.id, std::move(one.factory)});
   }
   DSYS_ASSERT(seats_.size() <= seats_most && exploration.timers.size() <= timers_most);
-  Judges judges;
+  Checkers checkers;
   for (const properties::Property& one : properties) {
     DSYS_ASSERT(one.text.kind == properties::PropertyKind::always);
-    judges.push_back(std::make_unique<properties::Judge>(one));
-    DSYS_ASSERT(judges.back()->clone() != nullptr);  // it must say properties::Searched::yes
+    checkers.push_back(std::make_unique<properties::Checker>(one));
+    DSYS_ASSERT(checkers.back()->clone() != nullptr);  // it must say properties::Searched::yes
   }
-  if (reduces_.names) take_symmetric(judges);
+  if (reduces_.names) take_symmetric(checkers);
   observation_of({});  // number 0: nothing was seen
   Monitor states;
-  for (std::uint32_t i = 0; i < judges.size(); ++i) {
-    states.push_back(checker_states_.intern(i, std::move(judges[i])));
+  for (std::uint32_t i = 0; i < checkers.size(); ++i) {
+    states.push_back(checker_states_.intern(i, std::move(checkers[i])));
   }
   try {
     monitor_of(std::move(states), no_violation);

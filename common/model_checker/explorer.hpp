@@ -102,7 +102,7 @@ class Explorer {
     std::uint32_t letter = UINT32_MAX;
     std::uint32_t output = UINT32_MAX;
   };
-  using Judges = std::vector<std::unique_ptr<properties::Judge>>;
+  using Checkers = std::vector<std::unique_ptr<properties::Checker>>;
   using Monitor = std::vector<std::uint32_t>;  // for each property, a number in checker_states_
   struct ArmedAlarm {
     std::uint32_t alarm = 0;
@@ -262,7 +262,7 @@ class Explorer {
     asymmetry_ = found.what();
     renamings_.clear();
   }
-  void take_symmetric(const Judges& judges);
+  void take_symmetric(const Checkers& checkers);
   void number_renamed(std::vector<std::uint32_t>& table, std::uint32_t number,
                       const std::function<std::uint32_t(std::uint32_t)>& number_under);
   std::uint32_t canonical(std::span<std::uint32_t> words) const;

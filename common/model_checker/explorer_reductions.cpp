@@ -23,7 +23,7 @@ namespace dsys::model_checker {
 // --- Names ---
 
 // All permutations of the names; number 0 changes nothing.
-void Explorer::take_symmetric(const Judges& judges) {
+void Explorer::take_symmetric(const Checkers& checkers) {
   std::vector<NodeId> names = exploration_.symmetric;
   if (names.size() < 2) return;
   std::sort(names.begin(), names.end());
@@ -33,7 +33,7 @@ void Explorer::take_symmetric(const Judges& judges) {
     asymmetry_ = to_string(seat.id) + " does not show which names it keeps";
     return;
   }
-  for (const auto& one : judges) {
+  for (const auto& one : checkers) {
     if (one->renamed(nothing) != nullptr) continue;
     asymmetry_ = "a property does not show which names it keeps";
     return;

@@ -34,7 +34,7 @@ Breakdown breakdown_of(const simulator::Scenario& scenario, const properties::Ru
                       .run = run,
                       .broken = {},
                       .failure = result.failure,
-                      .is_storm = result.ending.exhausted};
+                      .is_storm = result.run_end.exhausted};
   std::copy_if(result.verdicts.begin(), result.verdicts.end(), std::back_inserter(breakdown.broken),
                [](const properties::Verdict& one) { return one.is_broken(); });
   return breakdown;

@@ -49,7 +49,7 @@ class Trying {
     note(0, first, whole);
     const std::vector<fault_injection::Misfortune> misfortunes = fault_injection::misfortunes(
         whole.places, fault_injection::all_mishaps(), problem_.patience);
-    std::vector<std::string> fates(misfortunes.size());
+    std::vector<std::string> final_states(misfortunes.size());
     std::size_t done = 0;
     parallel_for(0, misfortunes.size(), options_.jobs, [&](std::size_t i) {
       properties::RunOptions again = first;
@@ -61,15 +61,15 @@ class Trying {
       const problem::Recording recording = problem_.run(request);
       const properties::RunResult& result = recording.result;
       const std::scoped_lock lock(mutex_);
-      const bool is_broken = !recording.fate.empty() && !result.is_fine();
-      fates[i] = is_broken ? "something is violated" : recording.fate;
+      const bool is_broken = !recording.final_state.empty() && !result.is_fine();
+      final_states[i] = is_broken ? "something is violated" : recording.final_state;
       note(i + 1, again, result);
       tried_.broken_by[misfortunes[i].mishap] += result.is_fine() ? 0 : 1;
       if (options_.progress) options_.progress(++done, misfortunes.size());
       return true;
     });
     for (std::size_t i = 0; i < misfortunes.size(); ++i) {
-      if (!fates[i].empty()) note_end(misfortunes[i].moment, fates[i]);
+      if (!final_states[i].empty()) note_end(misfortunes[i].moment, final_states[i]);
     }
     if (tried_.first) shrink(*tried_.first, problem_, choice_);
     return std::move(tried_);

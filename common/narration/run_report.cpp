@@ -271,11 +271,11 @@ void print_storm(terminal::Terminal& terminal) {
 }
 
 void print_verdicts(const properties::RunResult& result, terminal::Terminal& terminal) {
-  const Time end = result.ending.time;
+  const Time end = result.run_end.time;
   terminal.line(fmt::format("Verdicts after {} of {} time, {} events",
                             to_string(result.is_in_real_time ? end - end % 100ms : end),
                             result.is_in_real_time ? "real" : "virtual", result.events));
-  if (result.ending.exhausted) print_storm(terminal);
+  if (result.run_end.exhausted) print_storm(terminal);
   if (result.failure) print_failure(*result.failure, terminal);
   print_properties_with(result, properties::Verdict::Outcome::holds, terminal::Style::good, "holds",
                         terminal);

@@ -34,7 +34,7 @@ void tell_what_holds(const problem::Problem& problem, const properties::RunResul
                                                : fmt::format("{} guarantees hold", holding.size());
   const bool has_open = !names_with(result, properties::Verdict::Outcome::not_judged).empty();
   std::string sentence;
-  if (result.failure || result.ending.exhausted) {
+  if (result.failure || result.run_end.exhausted) {
     sentence = fmt::format("As far as the run came, {}{}", holding.size() == 1 ? "the " : "", some);
   } else if (result.any_broken()) {
     sentence = has_open && holding.size() > 1 ? some : "The other " + some;
@@ -50,7 +50,7 @@ void tell_what_holds(const problem::Problem& problem, const properties::RunResul
 
 void tell_briefly(const problem::Problem& problem, const properties::RunResult& result,
                   terminal::Terminal& terminal) {
-  if (result.ending.exhausted) print_storm(terminal);
+  if (result.run_end.exhausted) print_storm(terminal);
   if (result.failure) print_failure(*result.failure, terminal);
   for (const properties::Verdict& one : result.verdicts) {
     if (one.is_broken()) print_broken(one, terminal);

@@ -69,7 +69,7 @@ std::string Watch::answer(const problem::RunRequest& request) {
                               .variant = std::string(variant),
                               .options = request.options,
                               .observer = &comparing};
-    again.options.on_outset = nullptr;
+    again.options.on_run_start = nullptr;
     (void)problem_.run(again);
   }
   return answer_->text_of_run(played);

@@ -267,7 +267,7 @@ class Expedition {
       if (other != nullptr) other->observe(event);
     }
     trace::Recorder recorder{trace::Detail::all};
-    properties::Monitor monitor;
+    properties::RunChecker monitor;
     Observer* other = nullptr;
   };
 

@@ -58,8 +58,8 @@ struct RunRequest {
 struct Recording {
   properties::RunResult result;
   properties::Efficiency efficiency;
-  std::string fate;     // how it ended, in a few words; empty: the problem has none for that
-  std::string metrics;  // in Prometheus' text format; empty: the problem has none
+  std::string final_state;  // how it ended, in a few words; empty: the problem has none for that
+  std::string metrics;      // in Prometheus' text format; empty: the problem has none
   std::vector<trace::Entry> entries;
 };
 
@@ -142,7 +142,7 @@ struct Problem {
   std::vector<properties::Flaw> flaws;
   std::vector<Alternative> alternatives{};
   properties::MarkOperation mark_operation = nullptr;
-  std::unique_ptr<properties::Summary> (*make_fate)() =
+  std::unique_ptr<properties::Summary> (*make_final_state)() =
       nullptr;  // if a run can be told in a few words
   std::unique_ptr<properties::Summary> (*make_metrics)() = nullptr;  // as Prometheus reads them
   bool demo_is_a_run = false;  // `own_demo` is for the name alone; the verb runs a scenario

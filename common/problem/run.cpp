@@ -68,8 +68,9 @@ Recording Problem::run(const RunRequest& request) const {
   if (request.record != trace::Detail::nothing) observers.push_back(&recorder);
   if (request.observer != nullptr) observers.push_back(request.observer);
   if (request.measures) observers.push_back(&meter);
-  const auto fate = request.measures && make_fate != nullptr ? make_fate() : nullptr;
-  if (fate != nullptr) observers.push_back(fate.get());
+  const auto final_state =
+      request.measures && make_final_state != nullptr ? make_final_state() : nullptr;
+  if (final_state != nullptr) observers.push_back(final_state.get());
   const auto metrics = request.measures && make_metrics != nullptr ? make_metrics() : nullptr;
   if (metrics != nullptr) observers.push_back(metrics.get());
   Recording recording;
@@ -77,7 +78,7 @@ Recording Problem::run(const RunRequest& request) const {
   if (request.program) core.emplace();
   recording.result = run(scenario, implementation, judged, request.options, observers);
   recording.efficiency = meter.measured();
-  if (fate != nullptr) recording.fate = fate->text();
+  if (final_state != nullptr) recording.final_state = final_state->text();
   if (metrics != nullptr) recording.metrics = metrics->text();
   recording.entries = recorder.take();
   return recording;

@@ -4,15 +4,15 @@
 
 namespace dsys::properties {
 
-void Roll::encode_to(std::string& out) const {
+void NodeSet::encode_to(std::string& out) const {
   encode(out, nodes_);
 }
 
-void Roll::rename(const Renaming& names) {
+void NodeSet::rename(const Renaming& names) {
   dsys::rename(nodes_, names);
 }
 
-void Calm::observe(const Event& event) {
+void Stability::observe(const Event& event) {
   if (is_crash(event)) {
     up_.erase(event.node);
   } else if (is_boot(event)) {
@@ -33,7 +33,7 @@ void Calm::observe(const Event& event) {
   }
 }
 
-void Calm::encode_to(std::string& out) const {
+void Stability::encode_to(std::string& out) const {
   members_.encode_to(out);
   up_.encode_to(out);
   encode(out, connected_);
@@ -41,7 +41,7 @@ void Calm::encode_to(std::string& out) const {
   encode(out, since_);
 }
 
-void Calm::rename(const Renaming& names) {
+void Stability::rename(const Renaming& names) {
   members_.rename(names);
   up_.rename(names);
 }

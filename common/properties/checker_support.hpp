@@ -41,7 +41,7 @@ const Message* delivered(const Event& event) {
 }
 
 // Nodes, and how many there are of a kind, which is the letter of their names.
-class Roll {
+class NodeSet {
  public:
   void insert(NodeId node) { count(node) += nodes_.insert(node).second ? 1 : 0; }
   void erase(NodeId node) { count(node) -= static_cast<unsigned>(nodes_.erase(node)); }
@@ -60,10 +60,11 @@ class Roll {
 };
 
 // Since when the nodes can work together without a disturbance: no fault, no crash, no start.
-class Calm {
+class Stability {
  public:
-  static constexpr std::array heeds{EventKind::start,      EventKind::restart, EventKind::crash,
-                                    EventKind::power_loss, EventKind::lose,    EventKind::fault};
+  static constexpr std::array event_filter{EventKind::start, EventKind::restart,
+                                           EventKind::crash, EventKind::power_loss,
+                                           EventKind::lose,  EventKind::fault};
 
   void observe(const Event& event);
 
@@ -88,8 +89,8 @@ class Calm {
   void rename(const Renaming& names);
 
  private:
-  Roll members_;
-  Roll up_;
+  NodeSet members_;
+  NodeSet up_;
   unsigned connected_ = 0;
   bool links_are_whole_ = true;
   Time since_{};

@@ -7,7 +7,7 @@
 //
 //   struct NobodyWaits {
 //     static constexpr std::array heeds{EventKind::timer};  // optional: it is spared the others
-//     const Calm& calm;
+//     const Stability& calm;
 //     Time asked_at{};
 //     Reason observe(const Event& event);
 //   };
@@ -36,7 +36,7 @@ namespace dsys::properties {
 using Reason = std::optional<std::string>;
 
 // How a run ended.
-struct Ending {
+struct RunEnd {
   Time time{};
   bool exhausted = false;  // it would not have ended by itself: a storm
 };
@@ -47,10 +47,10 @@ enum class Searched : bool { no, yes };
 // When an event is shown: before the facts have seen it, or after.
 enum class Phase : std::uint8_t { before, after };
 
-class Clerk;
+class MonitorRegistry;
 
 // A fact or a judge's state, whatever its type.
-class Listener {
+class Monitor {
  public:
   struct Interest {
     bool before = false;
@@ -58,18 +58,18 @@ class Listener {
     std::span<const EventKind> kinds;  // none: all
   };
 
-  explicit Listener(const Interest& interest) : interest_(interest) {}
-  Listener(const Listener&) = delete;
-  Listener& operator=(const Listener&) = delete;
-  virtual ~Listener() = default;
+  explicit Monitor(const Interest& interest) : interest_(interest) {}
+  Monitor(const Monitor&) = delete;
+  Monitor& operator=(const Monitor&) = delete;
+  virtual ~Monitor() = default;
 
-  bool heeds(EventKind kind, Phase phase) const;
-  virtual Reason hear(const Event& event, Phase phase) = 0;
-  virtual Reason finish(const Ending& /*ending*/) { return std::nullopt; }
+  bool observes(EventKind kind, Phase phase) const;
+  virtual Reason observe(const Event& event, Phase phase) = 0;
+  virtual Reason finish(const RunEnd& /*run_end*/) { return std::nullopt; }
   virtual Duration waits_for() const { return {}; }
 
   // For a search; false from one that cannot do it. The other clerk has its facts already.
-  virtual bool copy_to(Clerk& /*other*/) const { return false; }
+  virtual bool copy_to(MonitorRegistry& /*other*/) const { return false; }
   virtual bool rename(const Renaming& /*names*/) { return false; }
   virtual void encode_to(std::string& /*out*/) const {}
 
@@ -77,10 +77,10 @@ class Listener {
   Interest interest_;
 };
 
-class Clerk {
+class MonitorRegistry {
  public:
   struct Entry {
-    std::unique_ptr<Listener> listener;
+    std::unique_ptr<Monitor> monitor;
     const void* type = nullptr;
     const void* state = nullptr;
   };
@@ -92,13 +92,14 @@ class Clerk {
   template <typename State, Searched searched>
   State& add();
   // Owns the listener from now on. A smart pointer here would be compiled anew for each type.
-  void adopt(Listener* listener, const void* type = nullptr, const void* state = nullptr);
+  void adopt(Monitor* monitor, const void* type = nullptr, const void* state = nullptr);
 
   // The one of this type; it is made when it is first named.
-  template <typename Fact, Searched searched>
-  const Fact& fact() {
-    const void* const known = find(&type_mark<Fact>);
-    return known != nullptr ? *static_cast<const Fact*>(known) : add<Fact, searched>();
+  template <typename DerivedState, Searched searched>
+  const DerivedState& derived_state() {
+    const void* const known = find(&type_mark<DerivedState>);
+    return known != nullptr ? *static_cast<const DerivedState*>(known)
+                            : add<DerivedState, searched>();
   }
 
  private:
@@ -114,17 +115,17 @@ namespace detail {
 
 // Becomes the fact that a member refers to.
 template <typename State, Searched searched, std::size_t place>
-struct NamedFact {
-  Clerk& clerk;
+struct DerivedStateRef {
+  MonitorRegistry& registry;
 
-  template <OtherThan<State> Fact>
-  operator const Fact&() const {  // NOLINT(google-explicit-constructor)
-    return clerk.fact<Fact, searched>();
+  template <OtherThan<State> DerivedState>
+  operator const DerivedState&() const {  // NOLINT(google-explicit-constructor)
+    return registry.derived_state<DerivedState, searched>();
   }
 };
 
 template <typename State, Searched searched>
-struct Kept : Listener {
+struct StateMonitor : Monitor {
   static constexpr bool looks_before = requires { &State::observe_before; };
   static constexpr bool looks_after = requires { &State::observe; };
   static_assert(looks_before || looks_after,
@@ -134,16 +135,16 @@ struct Kept : Listener {
   State state;
 
   template <std::size_t... place>
-  Kept([[maybe_unused]] Clerk& clerk, std::index_sequence<place...> /*facts*/)
-      : Listener({looks_before, looks_after, kinds()}),
-        state{NamedFact<State, searched, place>{clerk}...} {}
+  StateMonitor([[maybe_unused]] MonitorRegistry& registry, std::index_sequence<place...> /*facts*/)
+      : Monitor({looks_before, looks_after, kinds()}),
+        state{DerivedStateRef<State, searched, place>{registry}...} {}
 
   static std::span<const EventKind> kinds() {
-    if constexpr (requires { State::heeds; }) return State::heeds;
+    if constexpr (requires { State::event_filter; }) return State::event_filter;
     return {};
   }
 
-  Reason hear(const Event& event, [[maybe_unused]] Phase phase) override {
+  Reason observe(const Event& event, [[maybe_unused]] Phase phase) override {
     if constexpr (looks_before) {
       if (!looks_after || phase == Phase::before) {
         return reason_of([&] { return state.observe_before(event); });
@@ -153,8 +154,8 @@ struct Kept : Listener {
     return std::nullopt;
   }
 
-  Reason finish([[maybe_unused]] const Ending& ending) override {
-    if constexpr (requires { state.finish(ending); }) return state.finish(ending);
+  Reason finish([[maybe_unused]] const RunEnd& run_end) override {
+    if constexpr (requires { state.finish(run_end); }) return state.finish(run_end);
     return std::nullopt;
   }
 
@@ -176,10 +177,10 @@ struct Kept : Listener {
 };
 
 template <typename State>
-struct Carried final : Kept<State, Searched::yes> {
-  using Kept<State, Searched::yes>::Kept;
+struct CopyableMonitor final : StateMonitor<State, Searched::yes> {
+  using StateMonitor<State, Searched::yes>::StateMonitor;
 
-  bool copy_to(Clerk& other) const override {
+  bool copy_to(MonitorRegistry& other) const override {
     own_members(other.add<State, Searched::yes>()) = own_members(this->state);
     return true;
   }
@@ -200,9 +201,9 @@ struct Carried final : Kept<State, Searched::yes> {
 }  // namespace detail
 
 template <typename State, Searched searched>
-State& Clerk::add() {
-  using Holder = std::conditional_t<searched == Searched::yes, detail::Carried<State>,
-                                    detail::Kept<State, Searched::no>>;
+State& MonitorRegistry::add() {
+  using Holder = std::conditional_t<searched == Searched::yes, detail::CopyableMonitor<State>,
+                                    detail::StateMonitor<State, Searched::no>>;
   auto* const holder =
       new Holder(*this, std::make_index_sequence<detail::references_in<State>()>());
   adopt(holder, &type_mark<State>, &holder->state);

@@ -43,30 +43,31 @@ bool is_seen_outside(EventKind kind) {
   return kind != EventKind::set_timer && kind != EventKind::cancel_timer && kind != EventKind::note;
 }
 
-class Lenient final : public Listener {
+class Lenient final : public Monitor {
  public:
-  Lenient(const Property& strict, Allowance allowance)
-      : Listener(Interest{}), strict_(strict), allowance_(std::move(allowance)) {}
-  Reason hear(const Event& event, Phase /*phase*/) override { return allowance_(event, strict_); }
+  Lenient(const Property& strict, CheckerFilter filter)
+      : Monitor(Interest{}), strict_(strict), filter_(std::move(filter)) {}
+  Reason observe(const Event& event, Phase /*phase*/) override { return filter_(event, strict_); }
 
  private:
-  Judge strict_;
-  Allowance allowance_;
+  Checker strict_;
+  CheckerFilter filter_;
 };
 
 }  // namespace
 
-Property detail::property(PropertyKind kind, const Wording& words, void (*enter)(Clerk&)) {
+Property detail::property(PropertyKind kind, const PropertyDescription& words,
+                          void (*enter)(MonitorRegistry&)) {
   return {{words.id, words.name, kind, words.sentence, words.source}, enter};
 }
 
 Property& allow(std::vector<Property>& properties, std::string_view id,
-                const Allowance& allowance) {
+                const CheckerFilter& filter) {
   const auto found = std::find_if(properties.begin(), properties.end(),
                                   [id](const Property& one) { return one.text.id == id; });
   DSYS_ASSERT(found != properties.end());
-  found->enter = [strict = *found, allowance](Clerk& clerk) {
-    clerk.adopt(new Lenient(strict, allowance));
+  found->enter = [strict = *found, filter](MonitorRegistry& registry) {
+    registry.adopt(new Lenient(strict, filter));
   };
   return *found;
 }
@@ -94,49 +95,49 @@ std::vector<Property> in_order(const std::vector<std::vector<Property>>& lists) 
 
 // --- Judge ---
 
-Reason Judge::observe(const Event& event) {
+Reason Checker::observe(const Event& event) {
   Reason first;
   for (const Phase phase : {Phase::before, Phase::after}) {
-    for (const Clerk::Entry& one : clerk_.entries()) {
-      if (!one.listener->heeds(event.kind, phase)) continue;
-      Reason reason = one.listener->hear(event, phase);
+    for (const MonitorRegistry::Entry& one : registry_.entries()) {
+      if (!one.monitor->observes(event.kind, phase)) continue;
+      Reason reason = one.monitor->observe(event, phase);
       if (!first) first = std::move(reason);
     }
   }
   return first;
 }
 
-Reason Judge::finish(const Ending& ending) {
-  return clerk_.entries().back().listener->finish(ending);
+Reason Checker::finish(const RunEnd& run_end) {
+  return registry_.entries().back().monitor->finish(run_end);
 }
 
-std::unique_ptr<Judge> Judge::clone() const {
-  auto copy = std::make_unique<Judge>();
-  for (const Clerk::Entry& one : clerk_.entries()) {
-    if (!one.listener->copy_to(copy->clerk_)) return nullptr;
+std::unique_ptr<Checker> Checker::clone() const {
+  auto copy = std::make_unique<Checker>();
+  for (const MonitorRegistry::Entry& one : registry_.entries()) {
+    if (!one.monitor->copy_to(copy->registry_)) return nullptr;
   }
   return copy;
 }
 
-void Judge::encode_to(std::string& out) const {
-  for (const Clerk::Entry& one : clerk_.entries()) one.listener->encode_to(out);
+void Checker::encode_to(std::string& out) const {
+  for (const MonitorRegistry::Entry& one : registry_.entries()) one.monitor->encode_to(out);
 }
 
-std::unique_ptr<Judge> Judge::renamed(const Renaming& names) const {
-  std::unique_ptr<Judge> copy = clone();
+std::unique_ptr<Checker> Checker::renamed(const Renaming& names) const {
+  std::unique_ptr<Checker> copy = clone();
   if (copy == nullptr) return nullptr;
-  for (const Clerk::Entry& one : copy->clerk_.entries()) {
-    if (!one.listener->rename(names)) return nullptr;
+  for (const MonitorRegistry::Entry& one : copy->registry_.entries()) {
+    if (!one.monitor->rename(names)) return nullptr;
   }
   return copy;
 }
 
 // --- Monitor ---
 
-Monitor::Monitor(const std::vector<Property>& properties) {
+RunChecker::RunChecker(const std::vector<Property>& properties) {
   for (const Property& one : properties) {
-    one.enter(clerk_);
-    judges_.push_back(clerk_.entries().back().listener.get());
+    one.enter(registry_);
+    checkers_.push_back(registry_.entries().back().monitor.get());
     verdicts_.push_back({.text = one.text,
                          .outcome = one.text.kind == PropertyKind::sometimes
                                         ? Verdict::Outcome::not_seen
@@ -147,30 +148,30 @@ Monitor::Monitor(const std::vector<Property>& properties) {
     const auto kind = static_cast<EventKind>(place);
     if (!is_seen_outside(kind)) continue;
     for (const Phase phase : {Phase::before, Phase::after}) {
-      for (const Clerk::Entry& one : clerk_.entries()) {
-        if (one.listener->heeds(kind, phase)) turns_[place].push_back({one.listener.get(), phase});
+      for (const MonitorRegistry::Entry& one : registry_.entries()) {
+        if (one.monitor->observes(kind, phase)) turns_[place].push_back({one.monitor.get(), phase});
       }
     }
   }
 }
 
-void Monitor::observe(const Event& event) {
+void RunChecker::observe(const Event& event) {
   if (event.kind == EventKind::fault) last_fault_ = event.time;
   for (const Turn& turn : turns_.at(static_cast<std::size_t>(event.kind))) {
-    if (turn.listener == nullptr) continue;
-    const Reason reason = turn.listener->hear(event, turn.phase);
-    if (reason) decide(turn.listener, *reason, event.number, event.time);
+    if (turn.monitor == nullptr) continue;
+    const Reason reason = turn.monitor->observe(event, turn.phase);
+    if (reason) decide(turn.monitor, *reason, event.number, event.time);
   }
 }
 
-void Monitor::finish(const Ending& ending) {
-  if (ending.exhausted) break_off();
-  for (std::size_t i = 0; i < judges_.size(); ++i) {
-    Listener* const judge = judges_[i];
-    if (judge == nullptr) continue;
-    if (const Reason reason = judge->finish(ending)) {
-      decide(judge, *reason, 0, ending.time);
-    } else if (const Time needed = last_fault_ + judge->waits_for(); needed > ending.time) {
+void RunChecker::finish(const RunEnd& run_end) {
+  if (run_end.exhausted) break_off();
+  for (std::size_t i = 0; i < checkers_.size(); ++i) {
+    Monitor* const checker = checkers_[i];
+    if (checker == nullptr) continue;
+    if (const Reason reason = checker->finish(run_end)) {
+      decide(checker, *reason, 0, run_end.time);
+    } else if (const Time needed = last_fault_ + checker->waits_for(); needed > run_end.time) {
       verdicts_[i].outcome = Verdict::Outcome::not_judged;
       verdicts_[i].reason =
           "needs " + dsys::to_string(std::chrono::ceil<std::chrono::milliseconds>(needed));
@@ -178,7 +179,7 @@ void Monitor::finish(const Ending& ending) {
   }
 }
 
-void Monitor::break_off() {
+void RunChecker::break_off() {
   for (Verdict& one : verdicts_) {
     if (one.text.kind != PropertyKind::eventually || one.is_broken()) continue;
     one.outcome = Verdict::Outcome::not_judged;
@@ -186,17 +187,17 @@ void Monitor::break_off() {
   }
 }
 
-void Monitor::decide(const Listener* judge, std::string_view reason, std::uint64_t event,
-                     Time time) {
-  const auto place = std::find(judges_.begin(), judges_.end(), judge);
-  DSYS_ASSERT(place != judges_.end());  // a fact gives no reasons
+void RunChecker::decide(const Monitor* checker, std::string_view reason, std::uint64_t event,
+                        Time time) {
+  const auto place = std::find(checkers_.begin(), checkers_.end(), checker);
+  DSYS_ASSERT(place != checkers_.end());  // a fact gives no reasons
   *place = nullptr;
   for (std::vector<Turn>& turns : turns_) {
     for (Turn& turn : turns) {
-      if (turn.listener == judge) turn.listener = nullptr;
+      if (turn.monitor == checker) turn.monitor = nullptr;
     }
   }
-  Verdict& verdict = verdicts_[static_cast<std::size_t>(place - judges_.begin())];
+  Verdict& verdict = verdicts_[static_cast<std::size_t>(place - checkers_.begin())];
   const bool is_sometimes = verdict.text.kind == PropertyKind::sometimes;
   verdict.outcome = is_sometimes ? Verdict::Outcome::seen : Verdict::Outcome::broken;
   verdict.reason = printable_line(reason, reason.size());  // with what a program has said

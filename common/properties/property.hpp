@@ -4,7 +4,7 @@
 //
 // A property's state is a plain struct that names the facts it needs (clerk.hpp), with
 //   Reason observe(const Event&)   the reason, at the event that breaks it; or observe_before
-//   Reason finish(const Ending&)   optional; what was still owed at the end
+//   Reason finish(const RunEnd&)   optional; what was still owed at the end
 //   Duration waits_for() const     optional; its patience with what is owed now, 0 if nothing is. A
 //                                  run that ends sooner after its last fault has not judged it
 // A `sometimes` property turns this around: observe returns what was seen, once it is seen. It
@@ -41,32 +41,32 @@ struct PropertyText {
 // A property before a run: its text, and what gives a clerk its state, as the last entry.
 struct Property {
   PropertyText text;
-  std::function<void(Clerk&)> enter;
+  std::function<void(MonitorRegistry&)> enter;
 };
 
 // One property alone, with a clerk of its own who keeps just the facts that it names.
-class Judge {
+class Checker {
  public:
-  Judge() = default;
-  explicit Judge(const Property& property) { property.enter(clerk_); }
+  Checker() = default;
+  explicit Checker(const Property& property) { property.enter(registry_); }
 
   Reason observe(const Event& event);
-  Reason finish(const Ending& ending);
+  Reason finish(const RunEnd& run_end);
 
   // A judge in the same state, and that state as bytes, equal exactly for equal states. Null from
   // one that no search carries along.
-  std::unique_ptr<Judge> clone() const;
+  std::unique_ptr<Checker> clone() const;
   void encode_to(std::string& out) const;
 
   // The judge as it would be if some nodes had each other's names. Null if its state is not seen.
-  std::unique_ptr<Judge> renamed(const Renaming& names) const;
+  std::unique_ptr<Checker> renamed(const Renaming& names) const;
 
  private:
-  Clerk clerk_;
+  MonitorRegistry registry_;
 };
 
 // What a property says; its kind is the function that makes it.
-struct Wording {
+struct PropertyDescription {
   std::string_view id;
   std::string_view name;
   std::string_view sentence;
@@ -75,16 +75,17 @@ struct Wording {
 
 namespace detail {
 
-Property property(PropertyKind kind, const Wording& words, void (*enter)(Clerk&));
+Property property(PropertyKind kind, const PropertyDescription& words,
+                  void (*enter)(MonitorRegistry&));
 
 template <typename State, Searched searched>
-Property property(PropertyKind kind, const Wording& words) {
-  return property(kind, words, [](Clerk& clerk) { clerk.add<State, searched>(); });
+Property property(PropertyKind kind, const PropertyDescription& words) {
+  return property(kind, words, [](MonitorRegistry& registry) { registry.add<State, searched>(); });
 }
 
 template <typename Output, typename Tell>
 struct OutputIsSeen {
-  static constexpr std::array heeds{EventKind::emit};
+  static constexpr std::array event_filter{EventKind::emit};
 
   static Reason observe(const Event& event) {
     const auto* const output = output_of<Output>(event);
@@ -97,13 +98,13 @@ struct OutputIsSeen {
 
 // Must hold at each event; a search can look for the event that breaks it, if it says so.
 template <typename State, Searched searched = Searched::no>
-Property always(const Wording& words) {
+Property always(const PropertyDescription& words) {
   return detail::property<State, searched>(PropertyKind::always, words);
 }
 
 // Must come about within a time, where nothing hinders it.
 template <typename State>
-Property eventually(const Wording& words) {
+Property eventually(const PropertyDescription& words) {
   return detail::property<State, Searched::no>(PropertyKind::eventually, words);
 }
 
@@ -124,11 +125,12 @@ Property seen(std::string_view id, std::string_view name, std::string_view sente
 
 // Stands between a run and the strict judge of a property, where a real system cannot be held to
 // all that a simulated one is: it shows that judge what it sees fit. Each run gets a copy.
-using Allowance = std::function<Reason(const Event& event, Judge& strict)>;
+using CheckerFilter = std::function<Reason(const Event& event, Checker& strict)>;
 
 // The property with this id, which must be there, is judged through the allowance from now on, and
 // owes nothing at the end of a run.
-Property& allow(std::vector<Property>& properties, std::string_view id, const Allowance& allowance);
+Property& allow(std::vector<Property>& properties, std::string_view id,
+                const CheckerFilter& filter);
 
 // The ids of all properties of a kind, and others: what a scenario judges.
 std::vector<std::string_view> ids_of(const std::vector<Property>& properties, PropertyKind kind,
@@ -152,12 +154,12 @@ struct Verdict {
 };
 
 // Shows a run to several properties. Each is judged until it breaks (or is seen), then no more.
-class Monitor final : public Observer {
+class RunChecker final : public Observer {
  public:
-  explicit Monitor(const std::vector<Property>& properties);
+  explicit RunChecker(const std::vector<Property>& properties);
 
   void observe(const Event& event) override;
-  void finish(const Ending& ending);
+  void finish(const RunEnd& run_end);
   void break_off();  // in place of that: nobody knows what would have come in the end
 
   const std::vector<Verdict>& verdicts() const { return verdicts_; }
@@ -165,13 +167,13 @@ class Monitor final : public Observer {
 
  private:
   struct Turn {
-    Listener* listener = nullptr;
+    Monitor* monitor = nullptr;
     Phase phase{};
   };
-  void decide(const Listener* judge, std::string_view reason, std::uint64_t event, Time time);
+  void decide(const Monitor* checker, std::string_view reason, std::uint64_t event, Time time);
 
-  Clerk clerk_;
-  std::vector<Listener*> judges_;  // in the order of the verdicts; null: it has decided
+  MonitorRegistry registry_;
+  std::vector<Monitor*> checkers_;  // in the order of the verdicts; null: it has decided
   // For each kind of event who is shown it, in order.
   std::array<std::vector<Turn>, static_cast<std::size_t>(EventKind::fault) + 1> turns_;
   std::vector<Verdict> verdicts_;

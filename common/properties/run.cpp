@@ -135,22 +135,22 @@ DrawnScript ScriptDesk::draw(const std::vector<std::string>& script) {
 // Ends a run once something is broken.
 class StopWhenBroken final : public Observer {
  public:
-  StopWhenBroken(const Monitor& monitor, simulator::World& world)
-      : monitor_(monitor), world_(world) {}
+  StopWhenBroken(const RunChecker& run_checker, simulator::World& world)
+      : run_checker_(run_checker), world_(world) {}
   void observe(const Event& /*event*/) override {
-    if (monitor_.any_broken()) world_.stop();
+    if (run_checker_.any_broken()) world_.stop();
   }
 
  private:
-  const Monitor& monitor_;
+  const RunChecker& run_checker_;
   simulator::World& world_;
 };
 
 // Nothing if all nodes could go on to the end.
-std::optional<RunFailure> play(simulator::World& world, Duration length, Stage* stage) {
+std::optional<RunFailure> drive(simulator::World& world, Duration length, RunDriver* driver) {
   try {
-    if (stage != nullptr) {
-      stage->play(world, length);
+    if (driver != nullptr) {
+      driver->drive(world, length);
     } else {
       world.start();
       world.run_until(length);
@@ -192,7 +192,7 @@ RunResult run(const ProtocolTypes& protocol, const simulator::Scenario& scenario
               const RunOptions& options, const std::vector<Observer*>& extra_observers) {
   const Duration length = options.length.value_or(scenario.length);
   auto participants = scenario.cast(implementation, options.nodes.value_or(scenario.nodes));
-  if (options.stage != nullptr) options.stage->recast(participants);
+  if (options.driver != nullptr) options.driver->replace_nodes(participants);
   simulator::World world(
       {.seed = options.seed,
        .link = scenario.link,
@@ -202,7 +202,7 @@ RunResult run(const ProtocolTypes& protocol, const simulator::Scenario& scenario
        .track_roles = scenario.track_roles});
   simulator::Vocabulary vocabulary = vocabulary_of(protocol, participants, scenario.roles);
   RunResult result{
-      .is_in_real_time = options.stage != nullptr,
+      .is_in_real_time = options.driver != nullptr,
       .has_nodes_under_test = std::any_of(participants.begin(), participants.end(),
                                           [](const auto& one) { return is_under_test(one.id); }),
       .others = others_among(vocabulary.nodes)};
@@ -220,22 +220,23 @@ RunResult run(const ProtocolTypes& protocol, const simulator::Scenario& scenario
     world.add_script(std::move(drawn.steps));
     result.faults.insert(result.faults.end(), drawn.texts.begin(), drawn.texts.end());
   }
-  if (options.on_outset) options.on_outset({present, result.has_nodes_under_test, desk.drawn()});
+  if (options.on_run_start)
+    options.on_run_start({present, result.has_nodes_under_test, desk.drawn()});
 
-  Monitor monitor(properties);
-  StopWhenBroken stopper(monitor, world);
+  RunChecker run_checker(properties);
+  StopWhenBroken stopper(run_checker, world);
   for (Observer* const one : extra_observers) world.observe(*one);
-  if (!properties.empty()) world.observe(monitor);
+  if (!properties.empty()) world.observe(run_checker);
   if (options.stop_when_broken) world.observe(stopper);
   fault_injection::PlaceFinder finder(scripted_among(participants));
   if (options.finds_places) world.observe(finder);
 
-  result.failure = play(world, length, options.stage);
-  result.ending = {.time = world.now(), .exhausted = world.exhausted()};
-  const bool is_whole = !result.failure && (!options.stop_when_broken || !monitor.any_broken());
-  if (is_whole) monitor.finish(result.ending);
-  if (!is_whole) monitor.break_off();
-  result.verdicts = monitor.verdicts();
+  result.failure = drive(world, length, options.driver);
+  result.run_end = {.time = world.now(), .exhausted = world.exhausted()};
+  const bool is_whole = !result.failure && (!options.stop_when_broken || !run_checker.any_broken());
+  if (is_whole) run_checker.finish(result.run_end);
+  if (!is_whole) run_checker.break_off();
+  result.verdicts = run_checker.verdicts();
   result.events = world.events();
   result.steps_taken = world.steps_taken(0);
   result.counts = world.counts();

@@ -16,35 +16,35 @@
 namespace dsys::properties {
 
 // What is known of a run before its first event.
-struct Outset {
+struct RunStart {
   std::vector<NodeId> nodes;  // who take part
   bool has_nodes_under_test = false;
   std::vector<std::string> drawn_faults;
 };
 
 // Where a run is played, if not in virtual time.
-class Stage {
+class RunDriver {
  public:
-  Stage() = default;
-  Stage(const Stage&) = delete;
-  Stage& operator=(const Stage&) = delete;
-  virtual ~Stage() = default;
+  RunDriver() = default;
+  RunDriver(const RunDriver&) = delete;
+  RunDriver& operator=(const RunDriver&) = delete;
+  virtual ~RunDriver() = default;
 
-  virtual void recast(std::vector<simulator::Participant>& cast) = 0;
-  virtual void play(simulator::World& world, Duration length) = 0;  // which has not started yet
+  virtual void replace_nodes(std::vector<simulator::Participant>& cast) = 0;
+  virtual void drive(simulator::World& world, Duration length) = 0;  // which has not started yet
 };
 
 struct RunOptions {
   std::uint64_t seed = 1;
   std::optional<unsigned> nodes;
   std::optional<Duration> length;
-  std::vector<std::string> faults;                   // beside the script
-  std::optional<std::vector<std::string>> script{};  // instead of the scenario's; may be empty
-  std::vector<std::string> absent{};                 // who take no part
-  bool stop_when_broken = false;                     // end at the first violation
-  bool finds_places = false;                         // where a fault could matter
-  std::function<void(const Outset&)> on_outset{};    // called once all of this is found right
-  Stage* stage = nullptr;
+  std::vector<std::string> faults;                      // beside the script
+  std::optional<std::vector<std::string>> script{};     // instead of the scenario's; may be empty
+  std::vector<std::string> absent{};                    // who take no part
+  bool stop_when_broken = false;                        // end at the first violation
+  bool finds_places = false;                            // where a fault could matter
+  std::function<void(const RunStart&)> on_run_start{};  // called once all of this is found right
+  RunDriver* driver = nullptr;
 };
 
 // A program that plays a node could not go on, and the run ended.
@@ -64,7 +64,7 @@ RunFailure failure_of(const NodeFailure& error);
 struct RunResult {
   std::vector<Verdict> verdicts;
   std::optional<RunFailure> failure;
-  Ending ending;
+  RunEnd run_end;
   bool is_in_real_time = false;
   std::uint64_t events = 0;
   simulator::WorldCounts counts;
@@ -83,7 +83,7 @@ struct RunResult {
     return std::any_of(verdicts.begin(), verdicts.end(),
                        [](const Verdict& one) { return one.is_broken(); });
   }
-  bool is_fine() const { return !any_broken() && !failure && !ending.exhausted; }
+  bool is_fine() const { return !any_broken() && !failure && !run_end.exhausted; }
 };
 
 // What the steps of a script may name.

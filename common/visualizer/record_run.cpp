@@ -131,11 +131,11 @@ void mark_result(Film& film, properties::RunResult result) {
       result.verdicts.begin(), result.verdicts.end(),
       [](const auto& one, const auto& other) { return one.event - 1 < other.event - 1; });
   for (const properties::Verdict& one : result.verdicts) {
-    if (one.is_broken()) mark_verdict(film, one, result.ending.time);
+    if (one.is_broken()) mark_verdict(film, one, result.run_end.time);
   }
   if (result.failure) mark_failure(film, *result.failure);
-  if (result.ending.exhausted) {
-    mark_break(film, add_ending(film, result.ending.time, "the run is ended"),
+  if (result.run_end.exhausted) {
+    mark_break(film, add_ending(film, result.run_end.time, "the run is ended"),
                "It would have gone on with ever more events.");
   }
   if (!film.is_broken) film.point = "No guarantee is broken.";

@@ -24,7 +24,7 @@ struct Workload {
 };
 
 struct Effect {
-  Moment moment = 0;
+  Timestamp timestamp = 0;
   std::size_t operation = 0;
 
   auto operator<=>(const Effect&) const = default;
@@ -35,19 +35,19 @@ struct Effect {
 Ops timed(const Workload& workload, Random& random, std::vector<Effect>& effects) {
   Ops operations;
   operations.reserve(workload.operations);
-  std::vector<Moment> free_at(workload.processes, 0);
+  std::vector<Timestamp> free_at(workload.processes, 0);
   while (operations.size() < workload.operations) {
     const auto process = std::min_element(free_at.begin(), free_at.end());
-    const Moment call = *process + random.between(1, 30);
-    const Moment end = call + random.between(10, 200);
-    Moment moment = random.between(call, end);
+    const Timestamp call = *process + random.between(1, 30);
+    const Timestamp end = call + random.between(10, 200);
+    Timestamp timestamp = random.between(call, end);
     ObjectOperation one{.call = {}, .answer = null_value, .invoked = call, .completed = end};
     if (random.chance(workload.percent_unknown)) {
       one.answer.reset();
-      if (random.chance(20)) moment += 5'000;
+      if (random.chance(20)) timestamp += 5'000;
     }
     const bool takes_place = one.answer || random.chance(50);
-    if (takes_place) effects.push_back({.moment = moment, .operation = operations.size()});
+    if (takes_place) effects.push_back({.timestamp = timestamp, .operation = operations.size()});
     operations.push_back(one);
     *process = end;
   }

@@ -13,13 +13,13 @@
 namespace dsys {
 
 template <Protocol P>
-class Court {
+class CheckerFixture {
  public:
-  Court(const std::vector<properties::Property>& properties, std::string_view id) {
+  CheckerFixture(const std::vector<properties::Property>& properties, std::string_view id) {
     for (const properties::Property& one : properties) {
-      if (one.text.id == id) judge_ = std::make_unique<properties::Judge>(one);
+      if (one.text.id == id) checker_ = std::make_unique<properties::Checker>(one);
     }
-    REQUIRE(judge_ != nullptr);
+    REQUIRE(checker_ != nullptr);
   }
 
   // Each is true if the property breaks at this event.
@@ -40,7 +40,7 @@ class Court {
     return observes({.kind = EventKind::write, .node = node, .record = record.shared().get()});
   }
   bool happens(EventKind kind, NodeId node) { return observes({.kind = kind, .node = node}); }
-  bool ends(Time time) { return judge_->finish({.time = time}).has_value(); }
+  bool ends(Time time) { return checker_->finish({.time = time}).has_value(); }
 
   Time now{};
 
@@ -48,10 +48,10 @@ class Court {
   bool observes(Event event) {
     event.number = ++number_;
     event.time = now;
-    return judge_->observe(event).has_value();
+    return checker_->observe(event).has_value();
   }
 
-  std::unique_ptr<properties::Judge> judge_;
+  std::unique_ptr<properties::Checker> checker_;
   std::uint64_t number_ = 0;
 };
 

@@ -14,9 +14,9 @@
 namespace dsys {
 
 template <Protocol P, typename Value>
-class Bench {
+class NodeFixture {
  public:
-  explicit Bench(Value value = {}, NodeId self = n1) : node(std::move(value)), self_(self) {}
+  explicit NodeFixture(Value value = {}, NodeId self = n1) : node(std::move(value)), self_(self) {}
 
   void start(const std::vector<typename P::Record>& disk = {}) {
     act([&](Context<P>& context) { node.on_start(context, disk); });

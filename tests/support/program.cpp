@@ -22,7 +22,7 @@ std::string read_file(const std::string& path) {
   return text.str();
 }
 
-Ran run_shell(const std::string& command) {
+ProgramResult run_shell(const std::string& command) {
   std::string folder = (std::filesystem::temp_directory_path() / "dsys-test-XXXXXX").string();
   REQUIRE(mkdtemp(folder.data()) != nullptr);
   const std::string script = "dsys() { '" + program +
@@ -31,20 +31,20 @@ Ran run_shell(const std::string& command) {
   { std::ofstream(folder + "/script") << script; }
   const int status = std::system(
       ("cd '" + folder + "' && timeout 300 bash script").c_str());  // a hang is status 124
-  const Ran ran{.status = WIFEXITED(status) ? WEXITSTATUS(status) : -1,
-                .out = read_file(folder + "/out"),
-                .err = read_file(folder + "/err")};
+  const ProgramResult ran{.status = WIFEXITED(status) ? WEXITSTATUS(status) : -1,
+                          .out = read_file(folder + "/out"),
+                          .err = read_file(folder + "/err")};
   std::filesystem::remove_all(folder);
   return ran;
 }
 
-Ran run_dsys(const std::string& words) {
+ProgramResult run_dsys(const std::string& words) {
   return run_shell("dsys " + words);
 }
 
 Json parsed(const std::string& words) {
   CAPTURE(words);
-  const Ran ran = run_dsys(words);
+  const ProgramResult ran = run_dsys(words);
   CAPTURE(ran.err);
   const std::optional<Json> document = Json::try_parse(ran.out);
   REQUIRE(document.has_value());
@@ -61,7 +61,7 @@ bool has(const std::string& text, std::string_view part) {
   return text.find(part) != std::string::npos;
 }
 
-void check_refused(const Ran& ran, std::string_view part) {
+void check_refused(const ProgramResult& ran, std::string_view part) {
   CAPTURE(ran.err);
   CHECK(ran.status == 2);
   CHECK(ran.out.empty());

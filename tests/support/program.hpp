@@ -12,17 +12,17 @@ namespace dsys {
 // Its path, for commands in which it starts itself.
 inline const std::string program = program_path;
 
-struct Ran {
+struct ProgramResult {
   int status = 0;
   std::string out;  // standard output
   std::string err;  // standard error
 };
 
 // `words` as typed after `dsys`. Standard input is empty unless the words redirect it.
-Ran run_dsys(const std::string& words);
+ProgramResult run_dsys(const std::string& words);
 
 // A whole shell command; `dsys` stands for the program.
-Ran run_shell(const std::string& command);
+ProgramResult run_shell(const std::string& command);
 
 // What it prints as one JSON document, and nothing else.
 Json parsed(const std::string& words);
@@ -33,7 +33,7 @@ Json explored_counts(const std::string& words);
 bool has(const std::string& text, std::string_view part);
 
 // One line on standard error with this part, exit status 2, and nothing on standard output.
-void check_refused(const Ran& ran, std::string_view part);
+void check_refused(const ProgramResult& ran, std::string_view part);
 
 std::string read_file(const std::string& path);
 

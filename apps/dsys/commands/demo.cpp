@@ -53,7 +53,7 @@ void print_setting(const Chosen& chosen, const DemoOptions& options, terminal::T
 
 // Its point, and what one needs to follow it. A story has its setting at the end.
 void print_head(const problem::Problem& problem, const Chosen& chosen, const DemoOptions& options,
-                const properties::Outset& outset, terminal::Terminal& terminal) {
+                const properties::RunStart& run_start, terminal::Terminal& terminal) {
   const simulator::Scenario& scenario = *chosen.scenario;
   terminal.paragraph(terminal.styled(terminal::Style::strong,
                                      fmt::format("{}: {}", problem.title, scenario.title)));
@@ -66,7 +66,7 @@ void print_head(const problem::Problem& problem, const Chosen& chosen, const Dem
         fmt::format("{} {}.", is_other_way ? "Here:" : "With", chosen.implementation.text()));
   }
   // The others are named by their scenario.
-  if (outset.has_nodes_under_test && !problem.configuration.empty()) {
+  if (run_start.has_nodes_under_test && !problem.configuration.empty()) {
     terminal.paragraph(terminal.styled(terminal::Style::faint,
                                        fmt::format("{}", fmt::join(problem.configuration, " "))));
   }
@@ -79,11 +79,12 @@ void print_head(const problem::Problem& problem, const Chosen& chosen, const Dem
     terminal.paragraph(fmt::format("Without {}.", fmt::join(options.run.absent, ", ")));
   }
   constexpr std::size_t drawn_told_max = 6;  // the story tells each of them when it strikes
-  if (options.form == narration::TraceForm::story && outset.drawn_faults.size() > drawn_told_max) {
+  if (options.form == narration::TraceForm::story &&
+      run_start.drawn_faults.size() > drawn_told_max) {
     terminal.paragraph(
-        fmt::format("Drawn from the seed: {} faults and remedies.", outset.drawn_faults.size()));
+        fmt::format("Drawn from the seed: {} faults and remedies.", run_start.drawn_faults.size()));
   } else {
-    for (const std::string& fault : outset.drawn_faults) {
+    for (const std::string& fault : run_start.drawn_faults) {
       terminal.paragraph(fmt::format("Drawn from the seed: {}", fault));
     }
   }
@@ -127,7 +128,7 @@ class Showing final : public Observer {
     terminal_.part(held);
     Json tail = {
         {"script", result.script},        {"without", options_.run.absent},
-        {"events", result.events},        {"time_ns", result.ending.time.count()},
+        {"events", result.events},        {"time_ns", result.run_end.time.count()},
         {"violation", !result.is_fine()}, {"failure", narration::failure_json(result.failure)}};
     if (!answer.empty()) tail["answer"] = answer;
     tail["verdicts"] = Json::array_of(result.verdicts, narration::verdict_json);
@@ -151,7 +152,9 @@ class Showing final : public Observer {
   properties::RunResult as_text() {
     const bool is_story = options_.form == narration::TraceForm::story;
     tells_story_ = is_story;
-    request_.options.on_outset = [this](const properties::Outset& outset) { begin_text(outset); };
+    request_.options.on_run_start = [this](const properties::RunStart& run_start) {
+      begin_text(run_start);
+    };
     const problem::Recording recording = run();
     if (is_story) {
       lanes_ = narration::Lanes::begin(options_.lanes, options_.form,
@@ -211,12 +214,12 @@ class Showing final : public Observer {
   // An engine's run cannot be made again for a comparison.
   std::string answer_of_run() { return options_.on_engine ? "" : watch_.answer(request_); }
 
-  void begin_text(const properties::Outset& outset) {
+  void begin_text(const properties::RunStart& run_start) {
     study::note_progress(problem_.name, [&](study::ProblemProgress& progress) {
       if (chosen_.scenario->file.empty()) progress.scenarios_seen.emplace(chosen_.scenario->name);
     });
-    print_head(problem_, chosen_, options_, outset, terminal_);
-    nodes_ = outset.nodes;
+    print_head(problem_, chosen_, options_, run_start, terminal_);
+    nodes_ = run_start.nodes;
     if (options_.form == narration::TraceForm::none || options_.form == narration::TraceForm::story)
       return;
     lanes_ = narration::Lanes::begin(options_.lanes, options_.form, nodes_, terminal_);

@@ -38,7 +38,7 @@ void print_demo_head(const Offer& offer, const cli::Chosen& chosen,
   print_who(opening, terminal);
   if (!opening.metrics_url.empty()) terminal.line("Metrics, while it runs: " + opening.metrics_url);
   terminal.paragraph(fmt::format("Watch: {}", scenario.look_for));
-  for (const std::string& fault : opening.outset.drawn_faults) {
+  for (const std::string& fault : opening.run_start.drawn_faults) {
     terminal.paragraph(fmt::format("Drawn from the seed: {}", fault));
   }
 }

@@ -32,7 +32,7 @@ class Teller final : public Observer {
     telling_.print_head(opening);
     terminal_.line();
     lanes_ =
-        narration::Lanes::begin(telling_.lanes, telling_.form, opening.outset.nodes, terminal_);
+        narration::Lanes::begin(telling_.lanes, telling_.form, opening.run_start.nodes, terminal_);
     terminal_.flush();
   }
 

@@ -42,9 +42,9 @@ void add_amount(std::int64_t& sum, std::int64_t amount, const HistoryLine& line)
 
 // Each read lies between what certainly was added and what may have been. Where reads are marked as
 // final, the counter promises only to converge, and these alone are judged.
-class CounterTallier final : public Tallier {
+class CounterAggregator final : public Aggregator {
  public:
-  using Tallier::Tallier;
+  using Aggregator::Aggregator;
 
   std::size_t begin(const HistoryLine& line) override {
     const bool is_read = line.f == "read";
@@ -56,13 +56,13 @@ class CounterTallier final : public Tallier {
     has_invocations_ = has_invocations_ && line.type == LineType::invoke;
     converges_ = converges_ || line.is_final;
     operations_.push_back(
-        {.number = number, .is_read = is_read, .invoked = static_cast<Moment>(line.record)});
+        {.number = number, .is_read = is_read, .invoked = static_cast<Timestamp>(line.record)});
     return operations_.size() - 1;
   }
 
   void end(std::size_t ticket, const RecordRange& /*records*/, const HistoryLine& line) override {
     CounterOperation& one = operations_[ticket];
-    one.completed = static_cast<Moment>(line.record);
+    one.completed = static_cast<Timestamp>(line.record);
     if (line.type == LineType::fail) one.number = 0;
     one.is_known = line.type == LineType::ok;
     if (!one.is_known || !one.is_read) return;
@@ -162,10 +162,10 @@ class CounterTallier final : public Tallier {
 
 // --- bank ---
 
-class BankTallier final : public Tallier {
+class BankAggregator final : public Aggregator {
  public:
-  BankTallier(const JudgeSetting& setting, Names& all_names, std::optional<std::int64_t> total)
-      : Tallier(setting, all_names), total_(total) {}
+  BankAggregator(const CheckerContext& setting, Names& all_names, std::optional<std::int64_t> total)
+      : Aggregator(setting, all_names), total_(total) {}
 
   std::size_t begin(const HistoryLine& /*invocation*/) override { return 0; }
 
@@ -231,18 +231,18 @@ class BankTallier final : public Tallier {
 
 }  // namespace
 
-std::unique_ptr<HistoryJudge> counter_judge(const JudgeSetting& setting) {
-  return tally_judge<CounterTallier>(setting);
+std::unique_ptr<HistoryChecker> counter_checker(const CheckerContext& setting) {
+  return tally_checker<CounterAggregator>(setting);
 }
 
-std::unique_ptr<HistoryJudge> bank_judge(const JudgeSetting& setting) {
+std::unique_ptr<HistoryChecker> bank_checker(const CheckerContext& setting) {
   std::optional<std::int64_t> total;
   if (!setting.options.initial.empty()) {
     total = static_cast<std::int64_t>(
         parse_integer("--initial", setting.options.initial, 0, std::uint64_t{1} << 62U));
   }
-  return tally_judge(setting, [&setting, total](Names& names) {
-    return std::make_unique<BankTallier>(setting, names, total);
+  return tally_checker(setting, [&setting, total](Names& names) {
+    return std::make_unique<BankAggregator>(setting, names, total);
   });
 }
 

@@ -14,9 +14,9 @@
 namespace dsys::history {
 namespace {
 
-class TallyJudge final : public HistoryJudge {
+class TallyChecker final : public HistoryChecker {
  public:
-  TallyJudge(const JudgeSetting& setting, MakeTallier make)
+  TallyChecker(const CheckerContext& setting, MakeAggregator make)
       : setting_(setting), make_(std::move(make)) {}
 
   void begin(const HistoryLine& line) override {
@@ -26,11 +26,11 @@ class TallyJudge final : public HistoryJudge {
 
   void end(std::size_t operation, const HistoryLine& line) override {
     Open open = open_.extract(operation).mapped();
-    if (open.tallier == nullptr) {
+    if (open.aggregator == nullptr) {
       if (line.type != LineType::ok) return;
       open = opened(line, open.invoked);
     }
-    open.tallier->end(open.ticket, {open.invoked, line.record}, line);
+    open.aggregator->end(open.ticket, {open.invoked, line.record}, line);
   }
 
   void decide(std::vector<std::string>& notes) override;
@@ -38,7 +38,7 @@ class TallyJudge final : public HistoryJudge {
 
  private:
   struct Open {
-    Tallier* tallier = nullptr;  // none while the key is not known
+    Aggregator* aggregator = nullptr;  // none while the key is not known
     std::size_t ticket = 0;
     std::uint64_t invoked = 0;
   };
@@ -46,10 +46,10 @@ class TallyJudge final : public HistoryJudge {
   Open opened(const HistoryLine& line, std::uint64_t invoked);
   std::string json_text(const HistoryCounts& counts) const;
 
-  const JudgeSetting& setting_;
-  MakeTallier make_;
+  const CheckerContext& setting_;
+  MakeAggregator make_;
   Names names_;
-  ByName<std::unique_ptr<Tallier>> talliers_;  // by key
+  ByName<std::unique_ptr<Aggregator>> talliers_;  // by key
   std::map<std::size_t, Open> open_;
   std::size_t begun_ = 0;
   std::uint64_t with_key_ = 0;  // the latest such record, as the next; 0: there is none
@@ -57,7 +57,7 @@ class TallyJudge final : public HistoryJudge {
   std::vector<TallyFault> faults_;
 };
 
-TallyJudge::Open TallyJudge::opened(const HistoryLine& line, std::uint64_t invoked) {
+TallyChecker::Open TallyChecker::opened(const HistoryLine& line, std::uint64_t invoked) {
   // A bank is judged by its reads alone.
   if (line.f != "transfer") (line.key ? with_key_ : without_key_) = line.record;
   if (with_key_ != 0 && without_key_ != 0) {
@@ -67,16 +67,16 @@ TallyJudge::Open TallyJudge::opened(const HistoryLine& line, std::uint64_t invok
                     line.key ? "a" : "no", setting_.origins.text(std::min(with_key_, without_key_)),
                     line.key ? "none" : "one"));
   }
-  std::unique_ptr<Tallier>& tallier = talliers_[line.key ? names_.number_of(*line.key) : 0];
-  if (!tallier) tallier = make_(names_);
-  return {.tallier = tallier.get(), .ticket = tallier->begin(line), .invoked = invoked};
+  std::unique_ptr<Aggregator>& aggregator = talliers_[line.key ? names_.number_of(*line.key) : 0];
+  if (!aggregator) aggregator = make_(names_);
+  return {.aggregator = aggregator.get(), .ticket = aggregator->begin(line), .invoked = invoked};
 }
 
-void TallyJudge::decide(std::vector<std::string>& notes) {
+void TallyChecker::decide(std::vector<std::string>& notes) {
   std::string_view lack = "no read has come back";  // if there is no tallier
   bool has_judged = false;
-  for (const auto& [key, tallier] : talliers_) {
-    Tally tally = tallier->tally();
+  for (const auto& [key, aggregator] : talliers_) {
+    Tally tally = aggregator->tally();
     const std::string about = key == 0 ? "" : fmt::format("Key {}: ", short_text(names_.text(key)));
     if (!tally.lack.empty()) {
       lack = tally.lack;
@@ -95,7 +95,7 @@ void TallyJudge::decide(std::vector<std::string>& notes) {
                                setting_.model.name));
 }
 
-std::string TallyJudge::json_text(const HistoryCounts& counts) const {
+std::string TallyChecker::json_text(const HistoryCounts& counts) const {
   Json document = {{"model", setting_.model.name}, {"violated", !faults_.empty()}};
   add_counts(document, "operations", counts);
   return with_list(document, "findings", faults_.size(), [&](std::size_t i) {
@@ -103,7 +103,7 @@ std::string TallyJudge::json_text(const HistoryCounts& counts) const {
   });
 }
 
-HistoryReport TallyJudge::report(const HistoryCounts& counts, Terminal& terminal) const {
+HistoryReport TallyChecker::report(const HistoryCounts& counts, Terminal& terminal) const {
   constexpr std::size_t shown_max = 5;
   const bool is_good = faults_.empty();
   const std::size_t shown = std::min(faults_.size(), shown_max);
@@ -138,15 +138,15 @@ HistoryReport TallyJudge::report(const HistoryCounts& counts, Terminal& terminal
 
 }  // namespace
 
-std::string Tallier::unexpected(const RecordRange& failed, std::string_view thing,
-                                std::string_view done) const {
+std::string Aggregator::unexpected(const RecordRange& failed, std::string_view thing,
+                                   std::string_view done) const {
   return failed.first == 0
              ? fmt::format(", which nobody {}.", done)
              : fmt::format(". Its {} in {} {}", thing, where(failed), failed_yet_seen);
 }
 
-std::unique_ptr<HistoryJudge> tally_judge(const JudgeSetting& setting, MakeTallier make) {
-  return std::make_unique<TallyJudge>(setting, std::move(make));
+std::unique_ptr<HistoryChecker> tally_checker(const CheckerContext& setting, MakeAggregator make) {
+  return std::make_unique<TallyChecker>(setting, std::move(make));
 }
 
 }  // namespace dsys::history

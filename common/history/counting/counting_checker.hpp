@@ -30,12 +30,12 @@ struct Tally {
 };
 
 // Counts for one object: each key has its own, and all share the names.
-class Tallier {
+class Aggregator {
  public:
-  Tallier(const JudgeSetting& setting, Names& names) : setting_(setting), names_(names) {}
-  Tallier(const Tallier&) = delete;
-  Tallier& operator=(const Tallier&) = delete;
-  virtual ~Tallier() = default;
+  Aggregator(const CheckerContext& setting, Names& names) : setting_(setting), names_(names) {}
+  Aggregator(const Aggregator&) = delete;
+  Aggregator& operator=(const Aggregator&) = delete;
+  virtual ~Aggregator() = default;
 
   // Gives a ticket of its own choice, which it gets back at the end of the operation.
   virtual std::size_t begin(const HistoryLine& invocation) = 0;
@@ -54,28 +54,28 @@ class Tallier {
                          std::string_view done) const;
 
  private:
-  const JudgeSetting& setting_;
+  const CheckerContext& setting_;
   Names& names_;
 };
 
-using MakeTallier = std::function<std::unique_ptr<Tallier>(Names& names)>;
+using MakeAggregator = std::function<std::unique_ptr<Aggregator>(Names& names)>;
 
-std::unique_ptr<HistoryJudge> tally_judge(const JudgeSetting& setting, MakeTallier make);
+std::unique_ptr<HistoryChecker> tally_checker(const CheckerContext& setting, MakeAggregator make);
 
 // For an object that begins with nothing.
 template <typename Counting>
-std::unique_ptr<HistoryJudge> tally_judge(const JudgeSetting& setting) {
+std::unique_ptr<HistoryChecker> tally_checker(const CheckerContext& setting) {
   refuse_initial(setting);
-  return tally_judge(
+  return tally_checker(
       setting, [&setting](Names& names) { return std::make_unique<Counting>(setting, names); });
 }
 
-std::unique_ptr<HistoryJudge> bag_judge(const JudgeSetting& setting);
-std::unique_ptr<HistoryJudge> set_judge(const JudgeSetting& setting);
-std::unique_ptr<HistoryJudge> queue_judge(const JudgeSetting& setting);
-std::unique_ptr<HistoryJudge> unique_judge(const JudgeSetting& setting);
-std::unique_ptr<HistoryJudge> counter_judge(const JudgeSetting& setting);
-std::unique_ptr<HistoryJudge> bank_judge(const JudgeSetting& setting);
-std::unique_ptr<HistoryJudge> kafka_judge(const JudgeSetting& setting);
+std::unique_ptr<HistoryChecker> bag_checker(const CheckerContext& setting);
+std::unique_ptr<HistoryChecker> set_checker(const CheckerContext& setting);
+std::unique_ptr<HistoryChecker> queue_checker(const CheckerContext& setting);
+std::unique_ptr<HistoryChecker> unique_checker(const CheckerContext& setting);
+std::unique_ptr<HistoryChecker> counter_checker(const CheckerContext& setting);
+std::unique_ptr<HistoryChecker> bank_checker(const CheckerContext& setting);
+std::unique_ptr<HistoryChecker> kafka_checker(const CheckerContext& setting);
 
 }  // namespace dsys::history

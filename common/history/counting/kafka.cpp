@@ -46,9 +46,9 @@ JsonView steps_of(const HistoryLine& line) {
   return *line.value;
 }
 
-class KafkaTallier final : public Tallier {
+class KafkaAggregator final : public Aggregator {
  public:
-  using Tallier::Tallier;
+  using Aggregator::Aggregator;
 
   std::size_t begin(const HistoryLine& line) override;
   void end(std::size_t ticket, const RecordRange& records, const HistoryLine& line) override;
@@ -119,13 +119,13 @@ class KafkaTallier final : public Tallier {
 // --- Reading ---
 
 // In JSON the log 7 of a send is "7" in the map of a poll.
-std::uint32_t KafkaTallier::key_of(const JsonView& key) {
+std::uint32_t KafkaAggregator::key_of(const JsonView& key) {
   const std::string written = key.text();
   return names().number_of(key.kind() == JsonKind::name ? key.word()
                                                         : Names::without_quotes(written));
 }
 
-std::size_t KafkaTallier::begin(const HistoryLine& line) {
+std::size_t KafkaAggregator::begin(const HistoryLine& line) {
   has_commits_ = has_commits_ || line.f.ends_with("offsets");
   if (!has_steps(line)) return 0;
   std::vector<Sent>& sends = open_[line.record];
@@ -141,7 +141,7 @@ std::size_t KafkaTallier::begin(const HistoryLine& line) {
   return line.record;
 }
 
-void KafkaTallier::end(std::size_t ticket, const RecordRange& records, const HistoryLine& line) {
+void KafkaAggregator::end(std::size_t ticket, const RecordRange& records, const HistoryLine& line) {
   Client& client = clients_[line.process];
   if (line.process == no_process || line.f == "crash") client = {};
   if (line.f == "assign" || line.f == "subscribe") assign(client, line);
@@ -160,15 +160,15 @@ void KafkaTallier::end(std::size_t ticket, const RecordRange& records, const His
 }
 
 // After it a process may go on anywhere.
-void KafkaTallier::assign(Client& client, const HistoryLine& line) {
+void KafkaAggregator::assign(Client& client, const HistoryLine& line) {
   if (line.type == LineType::fail) return;
   client = {.is_subscribed = line.f == "subscribe"};
   if (!line.is_final || !line.value) return;
   for (const JsonView key : *line.value) client.rewound.push_back(key_of(key));
 }
 
-void KafkaTallier::take_steps(Client& client, const std::vector<Sent>& sends,
-                              const RecordRange& records, const HistoryLine& line) {
+void KafkaAggregator::take_steps(Client& client, const std::vector<Sent>& sends,
+                                 const RecordRange& records, const HistoryLine& line) {
   auto next = sends.begin();
   for (const JsonView step : steps_of(line)) {
     if (step.size() == 2) take_poll(client, step[1], records, line);
@@ -188,8 +188,8 @@ void KafkaTallier::take_steps(Client& client, const std::vector<Sent>& sends,
   if (next != sends.end()) refuse_steps(line);
 }
 
-void KafkaTallier::take_poll(Client& client, const JsonView& logs, const RecordRange& records,
-                             const HistoryLine& line) {
+void KafkaAggregator::take_poll(Client& client, const JsonView& logs, const RecordRange& records,
+                                const HistoryLine& line) {
   if (logs.kind() != JsonKind::map && !logs.is_null()) refuse_steps(line);
   for (const std::uint32_t key : client.rewound) logs_[key].final_poll = records;
   for (auto at = logs.begin(); at != logs.end(); ++at) {
@@ -213,7 +213,7 @@ void KafkaTallier::take_poll(Client& client, const JsonView& logs, const RecordR
   }
 }
 
-void KafkaTallier::place(const Sent& what, const Position& at) {
+void KafkaAggregator::place(const Sent& what, const Position& at) {
   Log& log = logs_[what.key];
   const Entry& entry =
       log.entries.try_emplace(at.offset, Entry{what.message, at.records}).first->second;
@@ -228,7 +228,7 @@ void KafkaTallier::place(const Sent& what, const Position& at) {
 }
 
 // Gives where the process was before, if it has moved forward from there.
-std::optional<KafkaTallier::Position> KafkaTallier::advance(
+std::optional<KafkaAggregator::Position> KafkaAggregator::advance(
     std::map<std::uint32_t, Position>& positions, std::string_view fault, std::uint32_t key,
     const Position& to) {
   const auto [found, is_first] = positions.try_emplace(key, to);
@@ -243,7 +243,7 @@ std::optional<KafkaTallier::Position> KafkaTallier::advance(
 
 // --- Judging ---
 
-void KafkaTallier::judge_message(const Sent& what, const Message& message, const Log& log) {
+void KafkaAggregator::judge_message(const Sent& what, const Message& message, const Log& log) {
   if (message.attempts == 0 && message.polled.first != 0) {
     report(message.failed.first == 0 ? "unexpected" : "aborted read", what.key, message.polled,
            fmt::format("the poll of {} has {}{}", where(message.polled), text(what.message),
@@ -278,7 +278,7 @@ void KafkaTallier::judge_message(const Sent& what, const Message& message, const
   }
 }
 
-void KafkaTallier::judge_leaps(std::uint32_t key, const Log& log) {
+void KafkaAggregator::judge_leaps(std::uint32_t key, const Log& log) {
   for (const auto& [from, to] : log.leaps) {
     const auto& [offset, entry] = *log.entries.upper_bound(from.offset);
     if (offset == to.offset) continue;
@@ -290,7 +290,7 @@ void KafkaTallier::judge_leaps(std::uint32_t key, const Log& log) {
   }
 }
 
-Tally KafkaTallier::tally() {
+Tally KafkaAggregator::tally() {
   for (const auto& [key, log] : logs_) {
     for (const auto& [name, message] : log.messages) judge_message({key, name}, message, log);
     judge_leaps(key, log);
@@ -308,8 +308,8 @@ Tally KafkaTallier::tally() {
 
 }  // namespace
 
-std::unique_ptr<HistoryJudge> kafka_judge(const JudgeSetting& setting) {
-  return tally_judge<KafkaTallier>(setting);
+std::unique_ptr<HistoryChecker> kafka_checker(const CheckerContext& setting) {
+  return tally_checker<KafkaAggregator>(setting);
 }
 
 }  // namespace dsys::history

@@ -27,9 +27,9 @@ std::string stricter(std::string_view checker) {
 // Every element that was added is in the last read, if that began later. For `set` the last is the
 // one that ended last; for the others it began last, and they also count the elements that were
 // missing for a while.
-class SetTallier final : public Tallier {
+class SetAggregator final : public Aggregator {
  public:
-  using Tallier::Tallier;
+  using Aggregator::Aggregator;
 
   std::size_t begin(const HistoryLine& line) override {
     if (line.f == "read") return 0;
@@ -180,9 +180,9 @@ class SetTallier final : public Tallier {
 // --- total-queue ---
 
 // What goes in comes out, in any order; perhaps more than once, as after a crash of a consumer.
-class TotalQueueTallier final : public Tallier {
+class TotalQueueAggregator final : public Aggregator {
  public:
-  using Tallier::Tallier;
+  using Aggregator::Aggregator;
 
   std::size_t begin(const HistoryLine& line) override {
     if (line.f != "enqueue") {
@@ -277,9 +277,9 @@ class TotalQueueTallier final : public Tallier {
 
 // --- unique-ids ---
 
-class UniqueTallier final : public Tallier {
+class UniqueAggregator final : public Aggregator {
  public:
-  using Tallier::Tallier;
+  using Aggregator::Aggregator;
 
   std::size_t begin(const HistoryLine& /*invocation*/) override { return 0; }
 
@@ -308,16 +308,16 @@ class UniqueTallier final : public Tallier {
 
 }  // namespace
 
-std::unique_ptr<HistoryJudge> set_judge(const JudgeSetting& setting) {
-  return tally_judge<SetTallier>(setting);
+std::unique_ptr<HistoryChecker> set_checker(const CheckerContext& setting) {
+  return tally_checker<SetAggregator>(setting);
 }
 
-std::unique_ptr<HistoryJudge> queue_judge(const JudgeSetting& setting) {
-  return tally_judge<TotalQueueTallier>(setting);
+std::unique_ptr<HistoryChecker> queue_checker(const CheckerContext& setting) {
+  return tally_checker<TotalQueueAggregator>(setting);
 }
 
-std::unique_ptr<HistoryJudge> unique_judge(const JudgeSetting& setting) {
-  return tally_judge<UniqueTallier>(setting);
+std::unique_ptr<HistoryChecker> unique_checker(const CheckerContext& setting) {
+  return tally_checker<UniqueAggregator>(setting);
 }
 
 }  // namespace dsys::history

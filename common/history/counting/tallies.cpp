@@ -9,7 +9,7 @@
 namespace dsys::history {
 namespace {
 
-constexpr Moment at_no_time = std::numeric_limits<Moment>::max();
+constexpr Timestamp at_no_time = std::numeric_limits<Timestamp>::max();
 
 // --- The queue ---
 
@@ -54,9 +54,9 @@ class Bag {
   }
 
  private:
-  void sort_by(std::vector<std::size_t>& places, Moment ObjectOperation::*moment) const {
+  void sort_by(std::vector<std::size_t>& places, Timestamp ObjectOperation::*timestamp) const {
     std::stable_sort(places.begin(), places.end(), [&](std::size_t left, std::size_t right) {
-      return operations_[left].*moment < operations_[right].*moment;
+      return operations_[left].*timestamp < operations_[right].*timestamp;
     });
   }
 
@@ -65,7 +65,7 @@ class Bag {
     std::size_t enqueued = 0;
     std::size_t dequeued = 0;
     for (std::size_t i = 0; i < visits.dequeues.size(); ++i) {
-      const Moment end = operations_[visits.dequeues[i]].completed;
+      const Timestamp end = operations_[visits.dequeues[i]].completed;
       while (enqueued < visits.enqueues.size() &&
              operations_[visits.enqueues[enqueued]].invoked < end) {
         ++enqueued;
@@ -85,7 +85,7 @@ class Bag {
   // The queue is as empty as it can be if each value comes late and leaves early. What is then
   // still in it, and was never seen to leave, may have been taken by a dequeue of unknown outcome.
   struct Step {
-    Moment at = 0;
+    Timestamp at = 0;
     const Visits* visits = nullptr;
     int change = 0;  // of how many there are; 0: one more of unknown outcome begins
   };
@@ -101,10 +101,11 @@ class Bag {
         steps.push_back({.at = operations_[one].invoked, .visits = &visits, .change = -1});
       }
     }
-    for (const Moment at : takers_) steps.push_back({.at = at});
+    for (const Timestamp at : takers_) steps.push_back({.at = at});
     std::sort(steps.begin(), steps.end(),
               [](const Step& left, const Step& right) { return left.at < right.at; });
-    std::vector<std::pair<Moment, Moment>> may_be_empty{{std::numeric_limits<Moment>::min(), 0}};
+    std::vector<std::pair<Timestamp, Timestamp>> may_be_empty{
+        {std::numeric_limits<Timestamp>::min(), 0}};
     std::map<const Visits*, int> held;
     std::size_t stuck = 0;   // in it, and seen to leave only later
     std::size_t silent = 0;  // in it, and never seen to leave
@@ -132,7 +133,8 @@ class Bag {
     for (const std::size_t one : empties_) check_empty(one, may_be_empty);
   }
 
-  void check_empty(std::size_t place, const std::vector<std::pair<Moment, Moment>>& may_be_empty) {
+  void check_empty(std::size_t place,
+                   const std::vector<std::pair<Timestamp, Timestamp>>& may_be_empty) {
     const ObjectOperation& one = operations_[place];
     const auto after =
         std::partition_point(may_be_empty.begin(), may_be_empty.end(),
@@ -143,18 +145,18 @@ class Bag {
   }
 
   // The enqueue of something that the queue held at that moment.
-  std::optional<std::size_t> held_at(Moment moment) const {
+  std::optional<std::size_t> held_at(Timestamp timestamp) const {
     for (const auto& [value, visits] : visits_) {
       std::size_t present = 0;
       std::size_t latest = 0;
       for (const std::size_t one : visits.enqueues) {
-        if (!operations_[one].answer || operations_[one].completed > moment) continue;
+        if (!operations_[one].answer || operations_[one].completed > timestamp) continue;
         ++present;
         latest = one;
       }
       const auto gone = static_cast<std::size_t>(
           std::count_if(visits.dequeues.begin(), visits.dequeues.end(),
-                        [&](std::size_t one) { return operations_[one].invoked < moment; }));
+                        [&](std::size_t one) { return operations_[one].invoked < timestamp; }));
       if (present > gone) return latest;
     }
     return std::nullopt;
@@ -162,7 +164,7 @@ class Bag {
 
   std::span<const ObjectOperation> operations_;
   std::map<Value, Visits> visits_;
-  std::vector<Moment> takers_;        // dequeues of unknown outcome, by their invocations
+  std::vector<Timestamp> takers_;     // dequeues of unknown outcome, by their invocations
   std::vector<std::size_t> empties_;  // those that found nothing
   std::vector<BagFault> faults_;
 };
@@ -177,7 +179,7 @@ std::vector<BagFault> judge_bag(std::span<const ObjectOperation> operations) {
 
 std::vector<CounterFault> judge_counter(std::span<const CounterOperation> operations) {
   struct Step {
-    Moment at = 0;
+    Timestamp at = 0;
     std::size_t operation = 0;
     bool is_end = false;
   };

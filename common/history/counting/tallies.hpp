@@ -37,8 +37,8 @@ struct CounterOperation {
   std::int64_t number = 0;  // what is added, or what was read
   bool is_read = false;
   bool is_known = false;  // whether it certainly happened
-  Moment invoked = 0;
-  Moment completed = 0;  // if it is known
+  Timestamp invoked = 0;
+  Timestamp completed = 0;  // if it is known
 };
 
 struct CounterFault {

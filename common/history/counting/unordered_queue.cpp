@@ -13,9 +13,9 @@
 namespace dsys::history {
 namespace {
 
-class BagTallier final : public Tallier {
+class BagAggregator final : public Aggregator {
  public:
-  using Tallier::Tallier;
+  using Aggregator::Aggregator;
 
   std::size_t begin(const HistoryLine& line) override {
     ObjectCall call{.action = Action::dequeue};
@@ -23,13 +23,13 @@ class BagTallier final : public Tallier {
       if (!line.has_value()) line.refuse(null_enqueued);
       call = {Action::enqueue, Value{names().number_of(*line.value)}};
     }
-    operations_.push_back({.call = call, .invoked = static_cast<Moment>(line.record)});
+    operations_.push_back({.call = call, .invoked = static_cast<Timestamp>(line.record)});
     return operations_.size() - 1;
   }
 
   void end(std::size_t ticket, const RecordRange& records, const HistoryLine& line) override {
     ObjectOperation& one = operations_[ticket];
-    one.completed = static_cast<Moment>(line.record);
+    one.completed = static_cast<Timestamp>(line.record);
     if (line.type == LineType::fail) {
       failed_[name_of(one.call.value)] = records;
       one.invoked = 0;
@@ -85,8 +85,8 @@ class BagTallier final : public Tallier {
 
 }  // namespace
 
-std::unique_ptr<HistoryJudge> bag_judge(const JudgeSetting& setting) {
-  return tally_judge<BagTallier>(setting);
+std::unique_ptr<HistoryChecker> bag_checker(const CheckerContext& setting) {
+  return tally_checker<BagAggregator>(setting);
 }
 
 }  // namespace dsys::history

@@ -37,13 +37,13 @@ void take_key_from_value(HistoryLine& line) {
 
 }  // namespace
 
-Pairing::Pairing(const JudgeSetting& setting, RecordReader& reader, HistoryJudge& judge,
+Pairing::Pairing(const CheckerContext& setting, RecordReader& reader, HistoryChecker& checker,
                  HistoryDrawing* drawing)
     : model_(setting.model),
       options_(setting.options),
       origins_(setting.origins),
       reader_(reader),
-      judge_(judge),
+      checker_(checker),
       drawing_(drawing) {
   if (model_.needs_key || options_.independent) return;
   reader_.hold();
@@ -142,7 +142,7 @@ void Pairing::begin(HistoryLine& line, Asked& latest) {
         "has a key in its value, [KEY,null], and an operation before it has none there; all must "
         "be [KEY,VALUE], or none");
   }
-  judge_.begin(line);
+  checker_.begin(line);
   if (drawing_ != nullptr) drawing_->begin(line);
   latest.is_open = true;
   latest.is_final = line.is_final;
@@ -184,7 +184,7 @@ void Pairing::end(HistoryLine& line, Asked& latest) {
   if (tells_nothing) line.type = LineType::info;
   if (line.type == LineType::ok) ++counts_.ok;
   if (line.type == LineType::fail) ++counts_.failed;
-  judge_.end(latest.operation, line);
+  checker_.end(latest.operation, line);
   if (drawing_ != nullptr) drawing_->end(latest.operation, line);
   latest.is_open = false;
 }

@@ -19,7 +19,7 @@ namespace dsys::history {
 class Pairing {
  public:
   // `drawing` hears all that the judge does, if there is one.
-  Pairing(const JudgeSetting& setting, RecordReader& reader, HistoryJudge& judge,
+  Pairing(const CheckerContext& setting, RecordReader& reader, HistoryChecker& checker,
           HistoryDrawing* drawing);
 
   // False at the end. Throws UsageError.
@@ -57,7 +57,7 @@ class Pairing {
   const HistoryOptions& options_;
   const Origins& origins_;
   RecordReader& reader_;
-  HistoryJudge& judge_;
+  HistoryChecker& checker_;
   HistoryDrawing* drawing_;
   Pairs pairs_ = Pairs::keys;
   HistoryLine line_;

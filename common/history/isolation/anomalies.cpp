@@ -309,7 +309,7 @@ std::string describe(const Dependency& edge, TransactionModel model,
   return Wording(model, names).edge(edge);
 }
 
-std::string describe(const Deduction& deduction, TransactionModel model,
+std::string describe(const InferredOrder& deduction, TransactionModel model,
                      const TransactionNames& names) {
   const Wording wording(model, names);
   std::string text =

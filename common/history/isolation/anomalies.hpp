@@ -78,7 +78,7 @@ struct Dependency {
 };
 
 // An order of two versions that nobody read.
-struct Deduction {
+struct InferredOrder {
   Dependency order;                           // as a ww edge
   std::vector<Dependency> other_way_round{};  // a cycle; empty: there were too many to seek all
 };
@@ -89,8 +89,8 @@ struct Finding {
   ExtraOrder order = ExtraOrder::none;  // of cycles
   std::optional<IsolationLevel>
       premise{};  // the order of versions follows from this level alone: no other is ruled out
-  std::vector<Dependency> cycle{};      // G0, G1c, G-single, G-nonadjacent, G2
-  std::vector<Deduction> deductions{};  // that the cycle rests on, and that these rest on
+  std::vector<Dependency> cycle{};          // G0, G1c, G-single, G-nonadjacent, G2
+  std::vector<InferredOrder> deductions{};  // that the cycle rests on, and that these rest on
 
   // Of the others: who (the reader, or both), which key and value, what was read, and what it
   // should have been or what the other one read.
@@ -137,7 +137,7 @@ struct TransactionNames {
 std::string describe(const Dependency& edge, TransactionModel model, const TransactionNames& names);
 
 // "That T5 wrote 2 to x after T8 wrote 3 is deduced; the other way round: ..."
-std::string describe(const Deduction& deduction, TransactionModel model,
+std::string describe(const InferredOrder& deduction, TransactionModel model,
                      const TransactionNames& names);
 
 // One line an edge of a cycle; one line for anything else.

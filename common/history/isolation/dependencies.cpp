@@ -57,8 +57,8 @@ void Dependencies::add_through_waypoints(VersionId seen, std::span<const Transac
 }
 
 void Dependencies::add_process_order(const std::vector<std::uint8_t>& happened) {
-  std::vector<Moment> all = moments(happened);
-  for (Moment& one : all) one.clock = history_.transaction(one.transaction).process;
+  std::vector<Timestamp> all = moments(happened);
+  for (Timestamp& one : all) one.clock = history_.transaction(one.transaction).process;
   add_time_order(DependencyKind::process, std::move(all));
 }
 
@@ -66,9 +66,9 @@ void Dependencies::add_realtime_order(const std::vector<std::uint8_t>& happened)
   add_time_order(DependencyKind::realtime, moments(happened));
 }
 
-std::vector<Dependencies::Moment> Dependencies::moments(
+std::vector<Dependencies::Timestamp> Dependencies::moments(
     const std::vector<std::uint8_t>& happened) const {
-  std::vector<Moment> all;
+  std::vector<Timestamp> all;
   all.reserve(2 * history_.size());
   for (TransactionId id = 0; id < history_.size(); ++id) {
     if (happened[id] == 0) continue;
@@ -84,16 +84,16 @@ std::vector<Dependencies::Moment> Dependencies::moments(
 // A chain of waypoints along each clock: transactions that complete lead into the next one, and
 // each waypoint leads to those that begin before the one after it. Of two moments at the same
 // position the invocation comes first: the two transactions overlap.
-void Dependencies::add_time_order(DependencyKind kind, std::vector<Moment> moments) {
-  const auto order = [](const Moment& one) {
+void Dependencies::add_time_order(DependencyKind kind, std::vector<Timestamp> moments) {
+  const auto order = [](const Timestamp& one) {
     return std::tuple(one.clock, one.at, one.is_completion);
   };
   std::sort(moments.begin(), moments.end(),
-            [&](const Moment& a, const Moment& b) { return order(a) < order(b); });
+            [&](const Timestamp& a, const Timestamp& b) { return order(a) < order(b); });
   std::optional<Vertex> past;     // all that completed before the last invocation
   std::optional<Vertex> present;  // and what completed since
   std::uint32_t clock = 0;
-  for (const Moment& one : moments) {
+  for (const Timestamp& one : moments) {
     if (one.clock != clock) {
       clock = one.clock;
       past.reset();

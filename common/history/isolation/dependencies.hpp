@@ -40,17 +40,17 @@ class Dependencies {
   }
 
  private:
-  struct Moment {
+  struct Timestamp {
     std::uint32_t clock = 0;
     bool is_completion = false;
     Position at = 0;
     TransactionId transaction = 0;
   };
 
-  void add_time_order(DependencyKind kind, std::vector<Moment> moments);
+  void add_time_order(DependencyKind kind, std::vector<Timestamp> moments);
   void add_through_waypoints(VersionId seen, std::span<const TransactionId> readers,
                              std::span<const Overwrite> writes);
-  std::vector<Moment> moments(const std::vector<std::uint8_t>& happened) const;
+  std::vector<Timestamp> moments(const std::vector<std::uint8_t>& happened) const;
 
   const TransactionHistory& history_;
   std::uint32_t vertex_count_;  // transactions, then waypoints

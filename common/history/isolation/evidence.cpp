@@ -139,8 +139,8 @@ IsolationVerdict Evidence::verdict() {
     return std::tuple(rules_out(a), a.anomaly) < std::tuple(rules_out(b), b.anomaly);
   });
   if (facts_.order.size() > order_read && is_ruled_out()) {
-    OtherWayRound other_way(dependencies_.graph_of_first(edges_read), versions_, facts_, order_read,
-                            level_);
+    ReverseOrder other_way(dependencies_.graph_of_first(edges_read), versions_, facts_, order_read,
+                           level_);
     for (Finding& one : findings_) {
       if (one.premise) add_deductions(one, other_way);
     }
@@ -256,7 +256,7 @@ void Evidence::deduce(const std::vector<Succession>& order) {
 
 // --- In words ---
 
-void Evidence::add_deductions(Finding& finding, OtherWayRound& other_way) const {
+void Evidence::add_deductions(Finding& finding, ReverseOrder& other_way) const {
   constexpr std::size_t proofs_max = 30;  // nobody follows more
   std::vector<Succession> needed;
   const auto need = [&](const Succession& one) {
@@ -269,9 +269,9 @@ void Evidence::add_deductions(Finding& finding, OtherWayRound& other_way) const 
   }
   for (std::size_t i = 0; i < needed.size(); ++i) {
     const Succession one = needed[i];
-    Deduction deduction{.order =
-                            dependency_of({versions_[one.earlier].writer,
-                                           versions_[one.later].writer, one.earlier, one.later})};
+    InferredOrder deduction{
+        .order = dependency_of(
+            {versions_[one.earlier].writer, versions_[one.later].writer, one.earlier, one.later})};
     for (const DependencyEdge& edge : i < proofs_max ? other_way.cycle_without(one) : Cycle()) {
       const bool is_supposed = deduction.other_way_round.empty();
       if (!is_supposed) need({edge.earlier, edge.later});

@@ -113,7 +113,7 @@ class Evidence {
   bool find_order();
   void order_by_time(ExtraOrder time);
   void deduce(const std::vector<Succession>& order);
-  void add_deductions(Finding& finding, OtherWayRound& other_way) const;
+  void add_deductions(Finding& finding, ReverseOrder& other_way) const;
   Finding finding_of(const FoundCycle& found) const;
   Dependency dependency_of(const DependencyEdge& edge) const;
   std::vector<TransactionValue> seen_by(TransactionId reader, Key key) const;

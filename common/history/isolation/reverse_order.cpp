@@ -8,9 +8,8 @@
 
 namespace dsys::history {
 
-OtherWayRound::OtherWayRound(DependencyGraph read, const Versions& versions,
-                             const VersionFacts& facts, std::size_t read_count,
-                             IsolationLevel level)
+ReverseOrder::ReverseOrder(DependencyGraph read, const Versions& versions,
+                           const VersionFacts& facts, std::size_t read_count, IsolationLevel level)
     : read_(std::move(read)),
       versions_(versions),
       read_count_(read_count),
@@ -27,19 +26,19 @@ OtherWayRound::OtherWayRound(DependencyGraph read, const Versions& versions,
   std::sort(uses_.begin(), uses_.end());
 }
 
-std::optional<std::size_t> OtherWayRound::rank_of(const Succession& one) const {
+std::optional<std::size_t> ReverseOrder::rank_of(const Succession& one) const {
   const auto found = std::lower_bound(ranked_.begin(), ranked_.end(), Ranked{one, 0});
   if (found == ranked_.end() || found->first != one) return std::nullopt;
   return found->second;
 }
 
-bool OtherWayRound::is_deduced(const Succession& one) const {
+bool ReverseOrder::is_deduced(const Succession& one) const {
   const auto rank = rank_of(one);
   return rank && *rank >= read_count_;
 }
 
 // A cycle that needs no further deduction is preferred, then the shorter one.
-Cycle OtherWayRound::cycle_without(const Succession& one) {
+Cycle ReverseOrder::cycle_without(const Succession& one) {
   Cycle best;
   for (const std::size_t rank_end : {std::size_t{0}, *rank_of(one)}) {
     for (const DependencyKind kind : {DependencyKind::ww, DependencyKind::rw}) {
@@ -56,7 +55,7 @@ Cycle OtherWayRound::cycle_without(const Succession& one) {
   return best;
 }
 
-std::vector<DependencyEdge> OtherWayRound::edges_from(Vertex vertex, std::size_t rank_end) const {
+std::vector<DependencyEdge> ReverseOrder::edges_from(Vertex vertex, std::size_t rank_end) const {
   std::vector<DependencyEdge> edges(read_.out(vertex).begin(), read_.out(vertex).end());
   if (rank_end == 0) return edges;
   for (auto use = std::lower_bound(uses_.begin(), uses_.end(), std::pair(vertex, State{0}));
@@ -75,7 +74,7 @@ std::vector<DependencyEdge> OtherWayRound::edges_from(Vertex vertex, std::size_t
 }
 
 // Whether the supposed edge can begin here.
-bool OtherWayRound::closes(const DependencyEdge& supposed, Stop stop) const {
+bool ReverseOrder::closes(const DependencyEdge& supposed, Stop stop) const {
   const Vertex vertex = stop / 2;
   const bool wrote = vertex == versions_[supposed.earlier].writer;
   if (vertex == supposed.to) return false;
@@ -85,15 +84,15 @@ bool OtherWayRound::closes(const DependencyEdge& supposed, Stop stop) const {
 }
 
 // Snapshots allow a cycle with two rw edges in a row, so such a one proves nothing there.
-std::optional<OtherWayRound::Stop> OtherWayRound::stop_after(Stop stop,
-                                                             const DependencyEdge& edge) const {
+std::optional<ReverseOrder::Stop> ReverseOrder::stop_after(Stop stop,
+                                                           const DependencyEdge& edge) const {
   if (edge.kind == DependencyKind::onward) return 2 * edge.to + stop % 2;
   if (edge.kind != DependencyKind::rw || !has_snapshots_) return 2 * edge.to;
   return stop % 2 == 0 ? std::optional(2 * edge.to + 1) : std::nullopt;
 }
 
 // Breadth first from the end of the supposed edge; waypoints cost nothing, and go to the front.
-Cycle OtherWayRound::search(DependencyEdge supposed, std::size_t rank_end) {
+Cycle ReverseOrder::search(DependencyEdge supposed, std::size_t rank_end) {
   const Stop start = *stop_after(0, supposed);
   arrivals_[start].search = ++searches_;
   for (std::deque<Stop> waiting{start}; !waiting.empty() && effort_ > 0;) {
@@ -111,7 +110,7 @@ Cycle OtherWayRound::search(DependencyEdge supposed, std::size_t rank_end) {
   return {};
 }
 
-Cycle OtherWayRound::way_back(Stop end, Stop start, DependencyEdge supposed) const {
+Cycle ReverseOrder::way_back(Stop end, Stop start, DependencyEdge supposed) const {
   Cycle cycle;
   for (Stop stop = end; stop != start; stop = arrivals_[stop].from) {
     cycle.push_back(arrivals_[stop].edge);

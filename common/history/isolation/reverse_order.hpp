@@ -14,12 +14,12 @@
 
 namespace dsys::history {
 
-class OtherWayRound {
+class ReverseOrder {
  public:
   // `read` has the edges that need no deduction. The first `read_count` of the facts' order were
   // read, and the others deduced, in this order.
-  OtherWayRound(DependencyGraph read, const Versions& versions, const VersionFacts& facts,
-                std::size_t read_count, IsolationLevel level);
+  ReverseOrder(DependencyGraph read, const Versions& versions, const VersionFacts& facts,
+               std::size_t read_count, IsolationLevel level);
 
   bool is_deduced(const Succession& one) const;
 

@@ -16,17 +16,18 @@ class FirstLeft {
  public:
   struct Item {
     std::uint32_t group = 0;
-    Place place = 0;
+    EventIndex place = 0;
     std::uint32_t operation = 0;
   };
 
-  void add(std::uint32_t group, Place place, std::uint32_t operation) {
+  void add(std::uint32_t group, EventIndex place, std::uint32_t operation) {
     items_.push_back({.group = group, .place = place, .operation = operation});
   }
   void arrange(std::uint32_t groups, std::size_t operations);
 
   // The place of the first that is left in the group, leaving out one operation; never: none is.
-  Place place_in(std::uint32_t group, const std::vector<bool>& is_taken, std::uint32_t without);
+  EventIndex place_in(std::uint32_t group, const std::vector<bool>& is_taken,
+                      std::uint32_t without);
   void give_back(std::uint32_t operation);
 
  private:
@@ -45,7 +46,7 @@ class RegisterGuide {
                 std::span<const HistoryEvent> events);
 
   static bool is_impossible() { return false; }
-  bool leads_nowhere(std::uint32_t operation, Place first_return);
+  bool leads_nowhere(std::uint32_t operation, EventIndex first_return);
   bool is_harmless(std::uint32_t operation);
   void take(std::uint32_t operation);
   void give_back(std::uint32_t operation);
@@ -60,8 +61,9 @@ class RegisterGuide {
   std::vector<bool> is_taken_;
   std::vector<std::uint32_t> gives_;  // by operation: the number of a value, or none
   std::vector<std::uint32_t> needs_;  // the same
-  std::vector<Place> next_write_;     // by operation: the earliest end of a write that comes after
-  std::vector<std::uint32_t> held_;   // the values given so far; the last is there
+  std::vector<EventIndex>
+      next_write_;                   // by operation: the earliest end of a write that comes after
+  std::vector<std::uint32_t> held_;  // the values given so far; the last is there
 
   FirstLeft givers_by_call_;
   FirstLeft known_needers_by_end_;
@@ -79,7 +81,7 @@ class QueueGuide {
              std::span<const HistoryEvent> events);
 
   bool is_impossible() const { return is_impossible_; }
-  bool leads_nowhere(std::uint32_t operation, Place first_return);
+  bool leads_nowhere(std::uint32_t operation, EventIndex first_return);
   static bool is_harmless(std::uint32_t /*operation*/) { return false; }
   void take(std::uint32_t operation);
   void give_back(std::uint32_t operation);

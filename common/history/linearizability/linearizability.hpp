@@ -373,7 +373,7 @@ class LinearizabilitySearch {
   }
 
   std::optional<State> state_after(const Frame& frame, Number number) {
-    const Place first_return = entries_[frame.first_return].event;
+    const EventIndex first_return = entries_[frame.first_return].event;
     if (guide_.leads_nowhere(operation_of_[number], first_return)) return std::nullopt;
     State state = frame.state;
     if (!model_.step(state, call_of(number), answer_of(number))) return std::nullopt;

@@ -12,7 +12,7 @@
 namespace dsys::history {
 
 // What an operation has to do with the value that is needed.
-enum class Bearing : std::uint8_t {
+enum class Relevance : std::uint8_t {
   none,
   gives,    // it leaves that value there, or may
   sees,     // it has found that value
@@ -21,9 +21,9 @@ enum class Bearing : std::uint8_t {
 
 // One that began before the operation that needs the value was over.
 struct Witness {
-  Bearing bearing{};
-  Moment invoked = 0;
-  std::optional<Moment> completed{};  // none: the outcome is unknown
+  Relevance relevance{};
+  Timestamp invoked = 0;
+  std::optional<Timestamp> completed{};  // none: the outcome is unknown
 };
 
 // As places among the witnesses. If the value was given and nothing has replaced it for certain,
@@ -35,12 +35,12 @@ struct MissingValue {
 };
 
 inline MissingValue why_missing(std::span<const Witness> all, bool is_there_at_first,
-                                Moment needed_from) {
+                                Timestamp needed_from) {
   MissingValue missing;
   std::size_t givers = is_there_at_first ? 1 : 0;
-  std::optional<Moment> given_until = 0;  // none: it may be given yet
+  std::optional<Timestamp> given_until = 0;  // none: it may be given yet
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (all[i].bearing != Bearing::gives) continue;
+    if (all[i].relevance != Relevance::gives) continue;
     ++givers;
     if (!given_until || (all[i].completed && *all[i].completed < *given_until)) continue;
     given_until = all[i].completed;
@@ -49,7 +49,7 @@ inline MissingValue why_missing(std::span<const Witness> all, bool is_there_at_f
   missing.was_given = givers > 0;
   // What only one can have given was given when somebody had seen it.
   for (std::size_t i = 0; givers == 1 && i < all.size(); ++i) {
-    if (all[i].bearing != Bearing::sees || !all[i].completed) continue;
+    if (all[i].relevance != Relevance::sees || !all[i].completed) continue;
     if (given_until && *given_until < *all[i].completed) continue;
     given_until = all[i].completed;
     missing.given_by = i;
@@ -58,7 +58,7 @@ inline MissingValue why_missing(std::span<const Witness> all, bool is_there_at_f
     const Witness& one = all[i];
     const bool is_between =
         one.invoked > *given_until && one.completed && *one.completed < needed_from;
-    if (one.bearing != Bearing::differs || !is_between) continue;
+    if (one.relevance != Relevance::differs || !is_between) continue;
     missing.replaced_by = i;
     break;
   }

@@ -61,9 +61,9 @@ bool is_write(const Recorded& one) {
   return one.operation.call.action == Action::write && !one.is_delete;
 }
 
-class ObjectJudge final : public HistoryJudge {
+class ObjectChecker final : public HistoryChecker {
  public:
-  explicit ObjectJudge(const JudgeSetting& setting) : options_(setting.options) {
+  explicit ObjectChecker(const CheckerContext& setting) : options_(setting.options) {
     history_.origins = &setting.origins;
     history_.model = setting.model.name;
     history_.object = object_of(setting.model.name);
@@ -114,7 +114,9 @@ class ObjectJudge final : public HistoryJudge {
  private:
   // --- Reading ---
 
-  static Moment moment_of(const HistoryLine& line) { return static_cast<Moment>(line.record); }
+  static Timestamp moment_of(const HistoryLine& line) {
+    return static_cast<Timestamp>(line.record);
+  }
 
   // The ok of a write tells the value that its invocation left open, unless the history shows that
   // its oks carry something else, such as an acknowledgement.
@@ -136,7 +138,7 @@ class ObjectJudge final : public HistoryJudge {
 
   // A long history of a register is judged while it comes in.
   void forget(const HistoryLine& line) {
-    Moment open_since = moment_of(line);
+    Timestamp open_since = moment_of(line);
     for (const auto& [number, place] : open_) {
       const Recorded& one = history_.operations[place];
       if (is_write(one) && one.operation.call.value == null_value) {
@@ -278,7 +280,7 @@ class ObjectJudge final : public HistoryJudge {
   std::vector<KeyVerdict> verdicts_;
 };
 
-void ObjectJudge::add_write_note(std::vector<std::string>& notes) const {
+void ObjectChecker::add_write_note(std::vector<std::string>& notes) const {
   if (first_differing_ != 0) {
     notes.push_back(
         fmt::format("The ok of {} has another value than its invoke. All writes are judged by what "
@@ -292,7 +294,7 @@ void ObjectJudge::add_write_note(std::vector<std::string>& notes) const {
 }
 
 // Many stores give an empty value for what was never written.
-void ObjectJudge::add_initial_note(const KeyVerdict& bad, std::vector<std::string>& notes) const {
+void ObjectChecker::add_initial_note(const KeyVerdict& bad, std::vector<std::string>& notes) const {
   const auto& unplaced = history_.operations[bad.operations[*bad.found.unplaced]].operation;
   const bool is_unwritten = bad.found.state.empty() || bad.found.state[0] == null_value;
   if (!options_.initial.empty() || unplaced.call.action != Action::read || !is_unwritten) return;
@@ -303,7 +305,7 @@ void ObjectJudge::add_initial_note(const KeyVerdict& bad, std::vector<std::strin
       fmt::format("If what was never written reads as {0}, give --initial '{0}'.", found));
 }
 
-void ObjectJudge::decide(std::vector<std::string>& notes) {
+void ObjectChecker::decide(std::vector<std::string>& notes) {
   add_write_note(notes);
   verdicts_ = judge_keys();
   const KeyVerdict* const bad = first_with(Outcome::not_linearizable);
@@ -331,7 +333,7 @@ void ObjectJudge::decide(std::vector<std::string>& notes) {
   }
 }
 
-HistoryReport ObjectJudge::report(const HistoryCounts& counts, Terminal& terminal) const {
+HistoryReport ObjectChecker::report(const HistoryCounts& counts, Terminal& terminal) const {
   (options_.json ? print_object_verdicts_json : print_object_verdicts)(history_, verdicts_, counts,
                                                                        terminal);
   const bool is_good = first_with(Outcome::not_linearizable) == nullptr;
@@ -340,8 +342,8 @@ HistoryReport ObjectJudge::report(const HistoryCounts& counts, Terminal& termina
 
 }  // namespace
 
-std::unique_ptr<HistoryJudge> object_judge(const JudgeSetting& setting) {
-  return std::make_unique<ObjectJudge>(setting);
+std::unique_ptr<HistoryChecker> object_checker(const CheckerContext& setting) {
+  return std::make_unique<ObjectChecker>(setting);
 }
 
 }  // namespace dsys::history

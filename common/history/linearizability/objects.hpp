@@ -62,7 +62,7 @@ std::vector<ObjectOperation> operations_at(const ObjectHistory& history, const P
 // Leaves out what is settled when only operations that begin at `open_since` or later are to come,
 // or are open. Gives the new place of each that is left, by its old place; nothing if no order
 // explains the history.
-std::optional<Places> forget_settled(ObjectHistory& history, Moment open_since);
+std::optional<Places> forget_settled(ObjectHistory& history, Timestamp open_since);
 
 // The verdicts in the order in which their keys appear.
 void print_object_verdicts(const ObjectHistory& history, std::span<const KeyVerdict> verdicts,

@@ -17,14 +17,14 @@
 namespace dsys::history {
 
 // Of any clock that never runs backwards: the number of a record, virtual nanoseconds.
-using Moment = std::int64_t;
+using Timestamp = std::int64_t;
 
 template <typename Call, typename Answer>
 struct Operation {
   Call call{};
   std::optional<Answer> answer{};  // none: the outcome is unknown
-  Moment invoked = 0;
-  Moment completed = 0;  // meaningless without an answer
+  Timestamp invoked = 0;
+  Timestamp completed = 0;  // meaningless without an answer
 };
 
 template <typename Model>
@@ -58,7 +58,7 @@ concept ModelOfValues = requires(M model, const typename M::Call call,
 // The calls and returns of a history in the order of time; at one moment calls come first, because
 // operations that touch are concurrent.
 struct HistoryEvent {
-  Moment moment = 0;
+  Timestamp timestamp = 0;
   bool is_return = false;
   std::uint32_t operation = 0;
 };
@@ -69,31 +69,31 @@ std::vector<HistoryEvent> events_of(std::span<const Operation<Call, Answer>> ope
   events.reserve(2 * operations.size());
   for (std::uint32_t i = 0; i < operations.size(); ++i) {
     const auto& one = operations[i];
-    events.push_back({.moment = one.invoked, .operation = i});
+    events.push_back({.timestamp = one.invoked, .operation = i});
     if (!one.answer) continue;
     DSYS_ASSERT(one.invoked <= one.completed);
-    events.push_back({.moment = one.completed, .is_return = true, .operation = i});
+    events.push_back({.timestamp = one.completed, .is_return = true, .operation = i});
   }
   std::sort(events.begin(), events.end(), [](const HistoryEvent& left, const HistoryEvent& right) {
-    return std::tie(left.moment, left.is_return, left.operation) <
-           std::tie(right.moment, right.is_return, right.operation);
+    return std::tie(left.timestamp, left.is_return, left.operation) <
+           std::tie(right.timestamp, right.is_return, right.operation);
   });
   return events;
 }
 
 // When an operation began and ended, as places among the events.
-using Place = std::uint32_t;
-constexpr Place never = std::numeric_limits<Place>::max();
+using EventIndex = std::uint32_t;
+constexpr EventIndex never = std::numeric_limits<EventIndex>::max();
 
 struct Extent {
-  Place call = never;  // never: not in this part of the history
-  Place end = never;   // never: the outcome is unknown
+  EventIndex call = never;  // never: not in this part of the history
+  EventIndex end = never;   // never: the outcome is unknown
 };
 
 inline std::vector<Extent> extents_of(std::size_t operations,
                                       std::span<const HistoryEvent> events) {
   std::vector<Extent> extents(operations);
-  for (Place place = 0; place < events.size(); ++place) {
+  for (EventIndex place = 0; place < events.size(); ++place) {
     const HistoryEvent& event = events[place];
     (event.is_return ? extents[event.operation].end : extents[event.operation].call) = place;
   }
@@ -110,7 +110,9 @@ struct NoGuide {
 
   static bool is_impossible() { return false; }
   // Whether no order can go on with this operation. Another one comes before `first_return`.
-  static bool leads_nowhere(std::uint32_t /*operation*/, Place /*first_return*/) { return false; }
+  static bool leads_nowhere(std::uint32_t /*operation*/, EventIndex /*first_return*/) {
+    return false;
+  }
   // Whether an order that can go on with this operation may do so at once, without harm.
   static bool is_harmless(std::uint32_t /*operation*/) { return false; }
   static void take(std::uint32_t /*operation*/) {}

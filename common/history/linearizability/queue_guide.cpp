@@ -34,7 +34,7 @@ bool has_overtaking(std::vector<Passage*> passages) {
     return left->enqueue.call < right->enqueue.call;
   });
   auto before = passages.begin();
-  Place latest_dequeue = 0;
+  EventIndex latest_dequeue = 0;
   for (const Passage* const one : by_call) {
     for (; before != passages.end() && (*before)->enqueue.end < one->enqueue.call; ++before) {
       latest_dequeue = std::max(latest_dequeue, (*before)->dequeue.call);
@@ -46,16 +46,16 @@ bool has_overtaking(std::vector<Passage*> passages) {
 }
 
 // How many of the places, which are in order, come before that one.
-std::size_t count_before(const std::vector<Place>& places, Place limit) {
+std::size_t count_before(const std::vector<EventIndex>& places, EventIndex limit) {
   return static_cast<std::size_t>(std::lower_bound(places.begin(), places.end(), limit) -
                                   places.begin());
 }
 
 // Values that nobody saw leave leave in their order too, at the earliest with the dequeues whose
 // outcomes are unknown, one each. Tells whether these are too few for what did leave after them.
-bool let_go(const std::vector<Passage*>& passages, std::vector<Place> lost_dequeues) {
+bool let_go(const std::vector<Passage*>& passages, std::vector<EventIndex> lost_dequeues) {
   std::sort(lost_dequeues.begin(), lost_dequeues.end());
-  std::vector<Place> stayed;  // the ends of their enqueues
+  std::vector<EventIndex> stayed;  // the ends of their enqueues
   for (const Passage* const one : passages) {
     if (one->dequeues == 0) stayed.push_back(one->enqueue.end);
   }
@@ -74,14 +74,14 @@ bool let_go(const std::vector<Passage*>& passages, std::vector<Place> lost_deque
 
 // Whether a dequeue found nothing although some value was there at each moment of it.
 bool has_false_empty(const std::vector<Passage*>& passages, const std::vector<Extent>& empty) {
-  std::vector<std::pair<Place, Place>> filled;  // from the one event to the other
+  std::vector<std::pair<EventIndex, EventIndex>> filled;  // from the one event to the other
   for (const Passage* const one : passages) {
     if (one->enqueue.end < one->dequeue.call) {
       filled.emplace_back(one->enqueue.end, one->dequeue.call);
     }
   }
   std::sort(filled.begin(), filled.end());
-  std::vector<std::pair<Place, Place>> joined;
+  std::vector<std::pair<EventIndex, EventIndex>> joined;
   for (const auto& one : filled) {
     if (!joined.empty() && one.first <= joined.back().second) {
       joined.back().second = std::max(joined.back().second, one.second);
@@ -101,7 +101,8 @@ bool has_false_empty(const std::vector<Passage*>& passages, const std::vector<Ex
 struct Traffic {
   std::map<Value, Passage> passage_of;
   std::vector<Extent> empty;
-  std::vector<Place> lost_dequeues;  // their calls; each may have taken a value nobody saw leave
+  std::vector<EventIndex>
+      lost_dequeues;  // their calls; each may have taken a value nobody saw leave
 };
 
 Traffic traffic_of(std::span<const ObjectOperation> operations,
@@ -172,7 +173,7 @@ QueueGuide::QueueGuide(Queue& queue, std::span<const ObjectOperation> operations
   }
 }
 
-bool QueueGuide::leads_nowhere(std::uint32_t operation, Place /*first_return*/) {
+bool QueueGuide::leads_nowhere(std::uint32_t operation, EventIndex /*first_return*/) {
   while (ranked_taken_ < ranking_.size() && is_taken_[ranking_[ranked_taken_]]) ++ranked_taken_;
   return ranked_before_[operation] > ranked_taken_;
 }

@@ -25,8 +25,8 @@ void FirstLeft::arrange(std::uint32_t groups, std::size_t operations) {
   first_.assign(begin_.begin(), begin_.end() - 1);
 }
 
-Place FirstLeft::place_in(std::uint32_t group, const std::vector<bool>& is_taken,
-                          std::uint32_t without) {
+EventIndex FirstLeft::place_in(std::uint32_t group, const std::vector<bool>& is_taken,
+                               std::uint32_t without) {
   std::uint32_t& first = first_[group];
   const std::uint32_t end = begin_[group + 1];
   while (first < end && is_taken[items_[first].operation]) ++first;
@@ -110,7 +110,7 @@ void RegisterGuide::find_next_writes() {
     return extents_[left].end > extents_[right].end;
   });
   next_write_.assign(extents_.size(), never);
-  Place earliest_end = never;
+  EventIndex earliest_end = never;
   auto later = by_call.begin();
   for (const std::uint32_t one : by_end) {
     for (; later != by_call.end() && extents_[*later].call > extents_[one].end; ++later) {
@@ -120,24 +120,24 @@ void RegisterGuide::find_next_writes() {
   }
 }
 
-bool RegisterGuide::leads_nowhere(std::uint32_t operation, Place first_return) {
+bool RegisterGuide::leads_nowhere(std::uint32_t operation, EventIndex first_return) {
   if (gives_[operation] == none) return false;
   const bool is_unknown = extents_[operation].end == never;
   if (is_unknown) {
     // Only somebody who can see it at once needs it to have happened.
-    const Place needed = needers_by_call_.place_in(gives_[operation], is_taken_, operation);
+    const EventIndex needed = needers_by_call_.place_in(gives_[operation], is_taken_, operation);
     if (needed > first_return) return true;
   }
   const std::uint32_t held = held_.back();
   if (gives_[operation] == held) return false;
-  const Place needed_until = known_needers_by_end_.place_in(held, is_taken_, operation);
+  const EventIndex needed_until = known_needers_by_end_.place_in(held, is_taken_, operation);
   return needed_until < givers_by_call_.place_in(held, is_taken_, operation);
 }
 
 bool RegisterGuide::is_harmless(std::uint32_t operation) {
   const bool only_gives = gives_[operation] != none && needs_[operation] == none;
   if (!only_gives) return false;
-  const Place replaced = writes_by_end_.place_in(0, is_taken_, none);
+  const EventIndex replaced = writes_by_end_.place_in(0, is_taken_, none);
   return needers_by_call_.place_in(held_.back(), is_taken_, none) >= replaced &&
          needers_by_call_.place_in(gives_[operation], is_taken_, none) >= next_write_[operation];
 }

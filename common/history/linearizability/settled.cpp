@@ -12,15 +12,15 @@
 namespace dsys::history {
 namespace {
 
-constexpr Moment never = std::numeric_limits<Moment>::max();
-constexpr Moment before_all = -1;
+constexpr Timestamp never = std::numeric_limits<Timestamp>::max();
+constexpr Timestamp before_all = -1;
 constexpr std::size_t no_place = std::numeric_limits<std::size_t>::max();
 
 // All operations on one value.
 struct Cluster {
-  Moment written = before_all;     // when the write began
-  Moment first_end = never;        // of those that ended
-  Moment last_begin = before_all;  // of those that happened
+  Timestamp written = before_all;     // when the write began
+  Timestamp first_end = never;        // of those that ended
+  Timestamp last_begin = before_all;  // of those that happened
   // The places of these three.
   std::size_t write = no_place;
   std::size_t first_to_end = no_place;
@@ -103,7 +103,7 @@ class Settling {
     });
   }
 
-  Settlement settlement(Value at_first, Moment open_since) const {
+  Settlement settlement(Value at_first, Timestamp open_since) const {
     // The two values that were begun last, of those that come before whatever is still to come.
     std::array<const Cluster*, 2> latest{nullptr, nullptr};
     for (const auto& [value, one] : clusters_) {
@@ -144,7 +144,7 @@ class Settling {
 }  // namespace
 
 std::optional<Settlement> settle(std::span<const ObjectOperation> operations, Value at_first,
-                                 Moment open_since) {
+                                 Timestamp open_since) {
   Settling settling(operations, at_first);
   if (!settling.gather_writes()) return std::nullopt;
   if (!settling.gather_reads() || !settling.has_order())

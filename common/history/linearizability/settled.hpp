@@ -29,6 +29,6 @@ struct Settlement {
 // `open_since` or later. Nothing if a value was written twice, or if there is more than reads and
 // writes.
 std::optional<Settlement> settle(std::span<const ObjectOperation> operations, Value at_first,
-                                 Moment open_since);
+                                 Timestamp open_since);
 
 }  // namespace dsys::history

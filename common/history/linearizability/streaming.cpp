@@ -15,7 +15,7 @@ namespace {
 
 // Marks what is settled of one key. False if no order explains it.
 bool mark_settled(ObjectHistory& history, std::uint32_t key, const Places& places,
-                  Moment open_since, std::vector<bool>& is_settled) {
+                  Timestamp open_since, std::vector<bool>& is_settled) {
   const auto settlement =
       settle(operations_at(history, places), history.at_first_of(key), open_since);
   if (!settlement) return true;  // all of it is needed
@@ -65,7 +65,7 @@ std::vector<ObjectOperation> operations_at(const ObjectHistory& history, const P
   return operations;
 }
 
-std::optional<Places> forget_settled(ObjectHistory& history, Moment open_since) {
+std::optional<Places> forget_settled(ObjectHistory& history, Timestamp open_since) {
   std::vector<bool> is_settled(history.operations.size(), true);  // what failed is in no key
   for (const auto& [key, places] : places_of_keys(history)) {
     for (const std::size_t place : places) is_settled[place] = false;

@@ -18,8 +18,8 @@
 namespace dsys::history {
 
 // Of an event of a run: its time in nanoseconds, but later than that of the event before.
-inline Moment moment_after(Moment last, std::chrono::nanoseconds time) {
-  return std::max<Moment>(last + 1, time.count());
+inline Timestamp moment_after(Timestamp last, std::chrono::nanoseconds time) {
+  return std::max<Timestamp>(last + 1, time.count());
 }
 
 struct NamedWitness {
@@ -29,7 +29,7 @@ struct NamedWitness {
 
 // "20 to 57ms"
 inline std::string extent_text(const Witness& one) {
-  constexpr Moment millisecond = 1'000'000;
+  constexpr Timestamp millisecond = 1'000'000;
   if (!one.completed) return fmt::format("from {}ms, outcome unknown", one.invoked / millisecond);
   return fmt::format("{} to {}ms", one.invoked / millisecond, *one.completed / millisecond);
 }

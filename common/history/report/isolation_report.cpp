@@ -32,22 +32,22 @@ std::set<TransactionId> concerned(const Finding& finding) {
 // Also those that only its deductions speak of.
 std::set<TransactionId> mentioned(const Finding& finding) {
   std::set<TransactionId> all = concerned(finding);
-  for (const Deduction& one : finding.deductions) {
+  for (const InferredOrder& one : finding.deductions) {
     all.insert({one.order.from, one.order.to});
     for (const Dependency& edge : one.other_way_round) all.insert(edge.from);
   }
   return all;
 }
 
-NamedLevel level_asked(const JudgeSetting& setting) {
+NamedLevel level_asked(const CheckerContext& setting) {
   if (!setting.options.level.empty()) return level_named(setting.options.level);
   return {setting.model.name == "long-fork" ? IsolationLevel::snapshot_isolation
                                             : IsolationLevel::serializable};
 }
 
-class TransactionJudge final : public HistoryJudge {
+class TransactionChecker final : public HistoryChecker {
  public:
-  explicit TransactionJudge(const JudgeSetting& setting)
+  explicit TransactionChecker(const CheckerContext& setting)
       : setting_(setting),
         is_list_(setting.model.name == "list-append"),
         asked_(level_asked(setting)),
@@ -70,14 +70,14 @@ class TransactionJudge final : public HistoryJudge {
   std::string json_text(const HistoryCounts& counts) const;
   HistoryMarks marks_of(std::string headline) const;
 
-  const JudgeSetting& setting_;
+  const CheckerContext& setting_;
   bool is_list_;
   NamedLevel asked_;
   TransactionReader reader_;
   IsolationVerdict found_;
 };
 
-void TransactionJudge::decide(std::vector<std::string>& notes) {
+void TransactionChecker::decide(std::vector<std::string>& notes) {
   found_ = (is_list_ ? check_list_append : check_rw_register)(reader_.take_history(asked_.level),
                                                               asked_.level);
   if (!asked_.note.empty()) notes.push_back(asked_.note);
@@ -102,16 +102,16 @@ void TransactionJudge::decide(std::vector<std::string>& notes) {
 }
 
 // The edges of its cycle come first.
-std::vector<std::string> TransactionJudge::reasons_of(const Finding& finding) const {
+std::vector<std::string> TransactionChecker::reasons_of(const Finding& finding) const {
   const TransactionNames names = reader_.names();
   std::vector<std::string> reasons = describe(finding, names);
-  for (const Deduction& one : finding.deductions) {
+  for (const InferredOrder& one : finding.deductions) {
     reasons.push_back(describe(one, finding.model, names));
   }
   return reasons;
 }
 
-void TransactionJudge::print_finding(const Finding& finding, Terminal& terminal) const {
+void TransactionChecker::print_finding(const Finding& finding, Terminal& terminal) const {
   const auto level = rules_out(finding);
   terminal.line();
   terminal.line(terminal.styled(Style::strong, name(finding)) +
@@ -135,7 +135,7 @@ void TransactionJudge::print_finding(const Finding& finding, Terminal& terminal)
   }
 }
 
-Json TransactionJudge::json_of(const Finding& finding) const {
+Json TransactionChecker::json_of(const Finding& finding) const {
   const auto level = rules_out(finding);
   Json json = {{"anomaly", name(finding)}, {"reasons", reasons_of(finding)}};
   json["rules_out"] = level ? Json(name(*level)) : Json();
@@ -148,7 +148,7 @@ Json TransactionJudge::json_of(const Finding& finding) const {
   return json;
 }
 
-std::string TransactionJudge::json_text(const HistoryCounts& counts) const {
+std::string TransactionChecker::json_text(const HistoryCounts& counts) const {
   const auto weakest = found_.weakest_violated();
   Json document = {{"model", setting_.model.name},
                    {"level", word_of(asked_.level)},
@@ -162,7 +162,7 @@ std::string TransactionJudge::json_text(const HistoryCounts& counts) const {
 }
 
 // Of the worst finding.
-HistoryMarks TransactionJudge::marks_of(std::string headline) const {
+HistoryMarks TransactionChecker::marks_of(std::string headline) const {
   HistoryMarks marks{.headline = std::move(headline)};
   if (found_.findings.empty()) return marks;
   const Finding& worst = found_.findings.front();
@@ -178,7 +178,7 @@ HistoryMarks TransactionJudge::marks_of(std::string headline) const {
   return marks;
 }
 
-HistoryReport TransactionJudge::report(const HistoryCounts& counts, Terminal& terminal) const {
+HistoryReport TransactionChecker::report(const HistoryCounts& counts, Terminal& terminal) const {
   const auto [status, style, words] =
       found_.is_ruled_out(asked_.level) ? std::tuple(exit_violation, Style::bad, "NOT")
       : found_.is_decided               ? std::tuple(exit_fine, Style::good, "Nothing rules out")
@@ -206,8 +206,8 @@ HistoryReport TransactionJudge::report(const HistoryCounts& counts, Terminal& te
 
 }  // namespace
 
-std::unique_ptr<HistoryJudge> transaction_judge(const JudgeSetting& setting) {
-  return std::make_unique<TransactionJudge>(setting);
+std::unique_ptr<HistoryChecker> transaction_checker(const CheckerContext& setting) {
+  return std::make_unique<TransactionChecker>(setting);
 }
 
 }  // namespace dsys::history

@@ -24,7 +24,7 @@ Json json_value(const std::string& text) {
 }
 
 // At the moment `end`, which the reader of the report stands at.
-std::string outcome_text(const Recorded& one, Moment end) {
+std::string outcome_text(const Recorded& one, Timestamp end) {
   if (!one.operation.answer) return "outcome unknown";
   return one.operation.completed > end ? "still running" : "";
 }
@@ -38,8 +38,9 @@ bool gives(const Recorded& one, Value value) {
 
 Witness witness_of(const Recorded& one, Value needed) {
   const ObjectOperation& operation = one.operation;
-  const Bearing other = operation.call.action == Action::read ? Bearing::none : Bearing::differs;
-  return {gives(one, needed) ? Bearing::gives : other, operation.invoked,
+  const Relevance other =
+      operation.call.action == Action::read ? Relevance::none : Relevance::differs;
+  return {gives(one, needed) ? Relevance::gives : other, operation.invoked,
           operation.answer ? std::optional(operation.completed) : std::nullopt};
 }
 
@@ -61,8 +62,8 @@ class Teller {
   using Many = std::vector<const Recorded*>;
 
   std::string where(const Recorded& one) const { return origins_.text(records_of(one.operation)); }
-  std::string when(Moment moment) const {
-    return origins_.text(static_cast<std::uint64_t>(moment));
+  std::string when(Timestamp timestamp) const {
+    return origins_.text(static_cast<std::uint64_t>(timestamp));
   }
   std::string who(const Recorded& one) const { return origins_.process_text(one.process); }
   std::string whole_text(Value value) const {
@@ -79,7 +80,7 @@ class Teller {
   std::string call_text(const Recorded& one) const;
   std::string holders_text(const std::vector<Value>& holders) const;
   std::string state_text(const std::vector<Value>& state) const;
-  void print_row(const Recorded& one, Moment end, Terminal& terminal) const;
+  void print_row(const Recorded& one, Timestamp end, Terminal& terminal) const;
 
   const Recorded* failed_giver(const KeyVerdict& verdict, Value value) const;
   Many before(const KeyVerdict& verdict, const Recorded& unplaced) const;
@@ -307,7 +308,7 @@ std::string Teller::reason_text(const KeyVerdict& verdict) const {
 
 // --- The report ---
 
-void Teller::print_row(const Recorded& one, Moment end, Terminal& terminal) const {
+void Teller::print_row(const Recorded& one, Timestamp end, Terminal& terminal) const {
   const std::string process = fmt::format("process {:<3}", who(one));
   const std::string outcome = outcome_text(one, end);
   const std::string row =
@@ -326,7 +327,7 @@ void Teller::print_violation(const KeyVerdict& verdict, Terminal& terminal) cons
     return;
   }
   const Recorded& unplaced = at(verdict, *found.unplaced);
-  const Moment end = unplaced.operation.completed;
+  const Timestamp end = unplaced.operation.completed;
   const std::size_t shown = std::min(found.order.size(), shown_max);
   const std::string order =
       shown == 0

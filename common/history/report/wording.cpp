@@ -17,7 +17,7 @@ std::string short_text(const std::string& text) {
   return text.substr(0, shown) + "...";
 }
 
-void refuse_initial(const JudgeSetting& setting) {
+void refuse_initial(const CheckerContext& setting) {
   if (setting.options.initial.empty()) return;
   throw UsageError(
       fmt::format("--initial: model {} begins with nothing; only registers take a value, a bank "

@@ -28,7 +28,7 @@ constexpr std::string_view null_enqueued =
     R"("value" of an enqueue must not be null, which means empty)";
 
 // For a model that begins with nothing: throws UsageError if --initial says otherwise.
-void refuse_initial(const JudgeSetting& setting);
+void refuse_initial(const CheckerContext& setting);
 
 // "7 operations by 2 processes", if the thing is an operation
 std::string effort_text(const HistoryCounts& counts, std::string_view thing);

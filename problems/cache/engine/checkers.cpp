@@ -108,7 +108,7 @@ template <typename View>
 void put_behind(std::vector<Property>& all) {
   for (const std::string_view id : View::ids) {
     properties::allow(all, id,
-                      [view = View{}](const Event& event, properties::Judge& strict) mutable {
+                      [view = View{}](const Event& event, properties::Checker& strict) mutable {
                         const std::optional<Event> shown = view.shown(event);
                         return shown ? strict.observe(*shown) : std::nullopt;
                       });

@@ -18,7 +18,7 @@ namespace {
 // --- CA-S1 ---
 
 struct AnswersAreFresh {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Weather& weather;
   const Roles& roles;
   const Wants& wants;
@@ -53,7 +53,7 @@ struct AnswersAreFresh {
 // --- CA-S7 ---
 
 struct WritesAreInTheDatabase {
-  static constexpr std::array heeds{EventKind::deliver, EventKind::send, EventKind::emit};
+  static constexpr std::array event_filter{EventKind::deliver, EventKind::send, EventKind::emit};
   const Roles& roles;
   const Wants& wants;
   const Rows& rows;
@@ -101,8 +101,8 @@ struct Inquiry {
 };
 
 struct OwnCopiesAreYoung {
-  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
-                                    EventKind::send};
+  static constexpr std::array event_filter{EventKind::crash, EventKind::power_loss,
+                                           EventKind::deliver, EventKind::send};
   const Weather& weather;
   const Roles& roles;
   const Wants& wants;
@@ -152,8 +152,8 @@ struct OwnCopiesAreYoung {
 // --- CA-S14 ---
 
 struct TheOwnerHearsFirst {
-  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
-                                    EventKind::send};
+  static constexpr std::array event_filter{EventKind::crash, EventKind::power_loss,
+                                           EventKind::deliver, EventKind::send};
   struct Telling {
     Map<std::string, Map<Version, std::pair<NodeId, Time>>> told{};  // whom, and when
     Map<std::string, Version> confirmed{};

@@ -20,8 +20,8 @@ namespace {
 // --- CA-S6 ---
 
 struct AllAgreeOnOwners {
-  static constexpr std::array heeds{EventKind::start, EventKind::restart, EventKind::deliver,
-                                    EventKind::send};
+  static constexpr std::array event_filter{EventKind::start, EventKind::restart, EventKind::deliver,
+                                           EventKind::send};
   struct List {
     std::vector<Listed> caches{};
     Map<std::string, NodeId> owners{};
@@ -123,7 +123,7 @@ struct NoCacheIsDrowned {
     }
     return std::nullopt;
   }
-  Reason finish(const properties::Ending& /*ending*/) const {
+  Reason finish(const properties::RunEnd& /*run_end*/) const {
     constexpr std::uint64_t enough = 200;
     std::uint64_t all = 0;
     std::uint64_t caches = 0;

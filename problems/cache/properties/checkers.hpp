@@ -34,7 +34,8 @@ constexpr int clock_error = 2;
 
 // Whether something has gone wrong in the run so far.
 struct Weather {
-  static constexpr std::array heeds{EventKind::fault, EventKind::crash, EventKind::power_loss};
+  static constexpr std::array event_filter{EventKind::fault, EventKind::crash,
+                                           EventKind::power_loss};
   bool is_fine = true;
 
   void observe(const Event& event) {
@@ -46,7 +47,7 @@ struct Weather {
 
 // What each node was given.
 struct Roles {
-  static constexpr std::array heeds{EventKind::emit};
+  static constexpr std::array event_filter{EventKind::emit};
   Map<NodeId, CacheConfig> all;
 
   void observe(const Event& event) {
@@ -173,7 +174,7 @@ struct Ledgers {
 //   Reason judge(const Event&, const GetReply&, const Ledger&, const CacheConfig&, int slack)
 template <typename Rule>
 struct EachReply {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Ledgers& ledgers;
   Rule rule{};
 
@@ -193,7 +194,7 @@ inline Duration longest_life(const CacheConfig& config, const Row& row) {
 // --- The database ---
 
 struct Rows {
-  static constexpr std::array heeds{EventKind::emit};
+  static constexpr std::array event_filter{EventKind::emit};
   Map<std::string, std::vector<std::pair<Time, Row>>> all{};  // as they were committed
 
   void observe(const Event& event) {

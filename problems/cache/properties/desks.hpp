@@ -24,8 +24,8 @@ struct Want {
 
 // A request that arrives again is the same request: one answer will do.
 struct Wants {
-  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
-                                    EventKind::send};
+  static constexpr std::array event_filter{EventKind::crash, EventKind::power_loss,
+                                           EventKind::deliver, EventKind::send};
   using ByAsker = Map<std::pair<NodeId, RequestNumber>, Want>;
   Map<NodeId, ByAsker> all{};   // by application
   Map<NodeId, ByAsker> open{};  // those that have no answer yet
@@ -95,8 +95,9 @@ struct Desk {
 };
 
 struct Desks {
-  static constexpr std::array heeds{EventKind::start, EventKind::restart,    EventKind::crash,
-                                    EventKind::send,  EventKind::power_loss, EventKind::deliver};
+  static constexpr std::array event_filter{EventKind::start,      EventKind::restart,
+                                           EventKind::crash,      EventKind::send,
+                                           EventKind::power_loss, EventKind::deliver};
   const Roles& roles;
   Map<NodeId, Desk> all{};
 

@@ -19,7 +19,7 @@ namespace {
 
 // A refresh is for no user, so it is not counted.
 struct OneForAll {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Desks& desks;
 
   Reason observe_before(const Event& event) {
@@ -119,7 +119,7 @@ struct CachesAreUsed {
 // --- CA-L2 ---
 
 struct TheDatabaseIsSpared {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Desks& desks;
   const Wants& wants;
 

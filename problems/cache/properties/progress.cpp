@@ -19,7 +19,7 @@ namespace {
 struct EverybodyIsAnswered {
   static constexpr Duration at_once = 20ms;
   static constexpr Duration grace = 100ms;
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Roles& roles;
   const Wants& wants;
   // What a cache under test owes, and to whom.
@@ -57,7 +57,7 @@ struct EverybodyIsAnswered {
       if (is_answer) changes.erase(open);
     }
   }
-  Reason finish(const properties::Ending& ending) { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) { return judge(run_end.time); }
 
   Duration waits_for() const {
     Duration longest = gets.empty() && changes.empty() ? Duration{} : at_once;
@@ -74,14 +74,14 @@ struct EverybodyIsAnswered {
   }
 
   Reason judge(Time now) {
-    if (!calm.all_connected()) return std::nullopt;
+    if (!stability.all_connected()) return std::nullopt;
     for (const auto& [get, since] : gets) {
-      if (now - std::max(since, calm.since()) <= at_once) continue;
+      if (now - std::max(since, stability.since()) <= at_once) continue;
       return fmt::format("{} has not answered the Get of {} that came at {}", std::get<0>(get),
                          std::get<1>(get), to_string(since));
     }
     for (const auto& [told, change] : changes) {
-      if (now - std::max(change.second, calm.since()) <= at_once) continue;
+      if (now - std::max(change.second, stability.since()) <= at_once) continue;
       return fmt::format("{} has not confirmed version {} of {} since {}", std::get<0>(told),
                          change.first, std::get<2>(told), to_string(change.second));
     }
@@ -92,7 +92,7 @@ struct EverybodyIsAnswered {
     const auto is_overdue = [&](NodeId application, Time since) {
       const CacheConfig* const config = roles.application(application);
       if (config == nullptr) return false;
-      const Time due = std::max(since, calm.since()) + patience(*config);
+      const Time due = std::max(since, stability.since()) + patience(*config);
       no_want_before = std::min(no_want_before, due);
       return now > due;
     };
@@ -125,7 +125,7 @@ struct WaitsEnd {
     // Enough for a slow clock, or for one who looks only now and then what is due.
     Duration allowed() const { return 3 * agreed + 50ms; }
   };
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Desks& desks;
   const Wants& wants;
   Map<std::pair<NodeId, std::string>, Wait> waits{};
@@ -146,7 +146,7 @@ struct WaitsEnd {
     }
     return std::nullopt;
   }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
 
   Duration waits_for() const {
     Duration longest{};
@@ -162,9 +162,9 @@ struct WaitsEnd {
            !value_at(desks.all, search.first).is_loading(search.second);
   }
   Reason judge(Time now) const {
-    if (!calm.all_connected()) return std::nullopt;
+    if (!stability.all_connected()) return std::nullopt;
     for (const auto& [search, wait] : waits) {
-      const bool is_overdue = now - std::max(wait.since, calm.since()) > wait.allowed();
+      const bool is_overdue = now - std::max(wait.since, stability.since()) > wait.allowed();
       if (!is_overdue || !holds_up(search, wait)) continue;
       const std::string waited = to_string(now - wait.since);
       if (wait.is_told) {

@@ -24,8 +24,8 @@ namespace {
 
 // Only a fill brings a key in: those that are served between two of them are there together.
 struct ThereIsRoom {
-  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
-                                    EventKind::send};
+  static constexpr std::array event_filter{EventKind::crash, EventKind::power_loss,
+                                           EventKind::deliver, EventKind::send};
   const Roles& roles;
   Map<NodeId, Set<std::string>> served{};
 
@@ -99,8 +99,8 @@ struct Shadow {
 // taken. So all that may be is kept, and each answer rules some of it out. Too much of it ends the
 // judging of that cache.
 struct TheRightOneGoes {
-  static constexpr std::array heeds{EventKind::crash, EventKind::power_loss, EventKind::deliver,
-                                    EventKind::send};
+  static constexpr std::array event_filter{EventKind::crash, EventKind::power_loss,
+                                           EventKind::deliver, EventKind::send};
   using Shadows = std::vector<Shadow>;
   const Ledgers& ledgers;
   Map<NodeId, Shadows> all{};

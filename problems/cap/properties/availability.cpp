@@ -55,7 +55,7 @@ struct Open {
     Time since{};           // that it could have been done
     bool is_ready = false;  // its replica knows all that its client has seen
   };
-  const Calm& calm;
+  const Stability& stability;
   const Knowledge& knowledge;
   Map<NodeId, std::vector<One>> at;           // by replica
   Map<std::pair<NodeId, NodeId>, Call> last;  // of each replica and client
@@ -112,7 +112,7 @@ struct Open {
     if (now - oldest <= most) return std::nullopt;
     for (const auto& [replica, all] : at) {
       for (const One& one : all) {
-        const bool is_hindered = one.since <= calm.since() && calm.since() > Time{};
+        const bool is_hindered = one.since <= stability.since() && stability.since() > Time{};
         if (!one.is_ready || is_hindered || now - one.since <= most) continue;
         return fmt::format("{} has not answered request {} of {}, and could since {}", replica,
                            one.request.call, one.client, to_string(one.since));
@@ -138,8 +138,8 @@ struct EveryReplicaAnswers {
                        closed->request.call, closed->client,
                        enumerator_name(message_of<Reply>(event)->outcome));
   }
-  Reason finish(const properties::Ending& ending) const {
-    return promise.is(Mode::available) ? open.find_overdue(ending.time, at_once) : std::nullopt;
+  Reason finish(const properties::RunEnd& run_end) const {
+    return promise.is(Mode::available) ? open.find_overdue(run_end.time, at_once) : std::nullopt;
   }
   Duration waits_for() const {
     return promise.is(Mode::available) && open.is_any_ready() ? at_once : Duration{};
@@ -159,8 +159,8 @@ struct NobodyWaitsForEver {
         event.kind == EventKind::fault && event.text.find("clock") != std::string_view::npos;
     if (tells_of_clock) most = in_slow_time;
   }
-  Reason finish(const properties::Ending& ending) const {
-    return promise.is(Mode::consistent) ? open.find_overdue(ending.time, most) : std::nullopt;
+  Reason finish(const properties::RunEnd& run_end) const {
+    return promise.is(Mode::consistent) ? open.find_overdue(run_end.time, most) : std::nullopt;
   }
   Duration waits_for() const {
     return promise.is(Mode::consistent) && open.is_any_ready() ? most : Duration{};
@@ -171,7 +171,7 @@ struct NobodyWaitsForEver {
 
 // What has gone wrong between two replicas, in either direction.
 struct Links {
-  static constexpr std::array heeds{EventKind::send, EventKind::deliver, EventKind::lose};
+  static constexpr std::array event_filter{EventKind::send, EventKind::deliver, EventKind::lose};
   struct Flight {
     const AnyValue* message = nullptr;  // only to know it again
     Time sent{};
@@ -203,7 +203,7 @@ struct Links {
 
 // Who was refused something, though a majority could be reached.
 struct Refusals {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Promise& promise;
   const Open& open;
   const Links& links;
@@ -229,12 +229,12 @@ struct Refusals {
     in_vain = Refusal{*closed, has_refused.contains(event.node)};
   }
   bool reaches_majority(NodeId replica, Time since, Time now) const {
-    const Calm& calm = open.calm;
-    if (since <= calm.since() || !promise.is_majority(calm.connected())) return false;
+    const Stability& stability = open.stability;
+    if (since <= stability.since() || !promise.is_majority(stability.connected())) return false;
     std::size_t reached = promise.copies;
     // The largest group need not be this replica's. Until the network is whole, a peer that was
     // out of reach counts as such, whether or not the replica has tried it again.
-    const Time from = calm.all_connected() ? since : Time{};
+    const Time from = stability.all_connected() ? since : Time{};
     for (const NodeId peer : node_ids('n', promise.copies)) {
       if (peer != replica && links.has_failed(replica, peer, from, now)) --reached;
     }
@@ -245,7 +245,7 @@ struct Refusals {
 // By replicas that had to refuse before, or by the others.
 template <bool after_a_cut>
 struct NobodyIsRefusedInVain {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Refusals& refusals;
 
   Reason observe(const Event& event) {
@@ -264,7 +264,7 @@ Reason answer_text(NodeId client, const Answered& one, Outcome outcome) {
 }
 
 struct ReplicasExchange {
-  static constexpr std::array heeds{EventKind::deliver};
+  static constexpr std::array event_filter{EventKind::deliver};
   static Reason observe(const Event& event) {
     const auto* const updates = properties::delivered<Updates>(event);
     if (updates == nullptr || updates->updates.empty()) return std::nullopt;

@@ -17,9 +17,9 @@
 
 namespace dsys::cap {
 
-using properties::Calm;
 using properties::is_crash;
 using properties::Reason;
+using properties::Stability;
 using properties::value_at;
 
 std::vector<Property> consistency_properties();   // what answers must say
@@ -29,7 +29,7 @@ std::vector<Property> merging_properties();       // what becomes of answers giv
 
 // What clients were promised.
 struct Promise {
-  static constexpr std::array heeds{EventKind::emit};
+  static constexpr std::array event_filter{EventKind::emit};
   std::optional<Mode> mode;
   std::uint32_t copies = 0;
 
@@ -48,7 +48,7 @@ struct Promise {
 
 // What clients have asked their replicas for.
 struct Requests {
-  static constexpr std::array heeds{EventKind::deliver};
+  static constexpr std::array event_filter{EventKind::deliver};
   Map<std::pair<NodeId, NodeId>, Request> last;  // by replica and client
 
   void observe(const Event& event) {

@@ -95,7 +95,7 @@ bool is_plainly_fresh(const Access& read, const std::vector<Access>& all) {
 
 std::string why_no_order_has(const Access& read, const std::string& key,
                              const std::vector<Access>& all) {
-  using history::Bearing;
+  using history::Relevance;
   const std::vector<Number>& needed = *read.answer;
   history::UnexplainedAnswer story{
       .operation = {{.invoked = read.invoked, .completed = read.completed},
@@ -108,9 +108,9 @@ std::string why_no_order_has(const Access& read, const std::string& key,
     const bool writes = one.call.action == Action::put;
     if (&one == &read || (!writes && !one.answer)) continue;
     const std::vector<Number> values = writes ? std::vector{one.call.value} : *one.answer;
-    const Bearing same = writes ? Bearing::gives : Bearing::sees;
+    const Relevance same = writes ? Relevance::gives : Relevance::sees;
     story.others.push_back(
-        {{values == needed ? same : Bearing::differs, one.invoked,
+        {{values == needed ? same : Relevance::differs, one.invoked,
           one.answer ? std::optional(one.completed) : std::nullopt},
          fmt::format("{}'s {} {}", one.call.client, writes ? key + " :=" : "read giving",
                      values_text(values))});
@@ -119,7 +119,7 @@ std::string why_no_order_has(const Access& read, const std::string& key,
 }
 
 struct ClientsSeeOneCopy {
-  static constexpr std::array heeds{EventKind::emit};
+  static constexpr std::array event_filter{EventKind::emit};
   struct Open {
     std::string key;
     std::size_t place = 0;
@@ -127,7 +127,7 @@ struct ClientsSeeOneCopy {
   const Promise& promise;
   Map<std::string, std::vector<Access>> histories;
   Map<NodeId, Open> open;
-  history::Moment now = 0;
+  history::Timestamp now = 0;
 
   Reason observe(const Event& event) {
     if (!promise.is(Mode::consistent)) return std::nullopt;
@@ -162,7 +162,7 @@ struct ClientsSeeOneCopy {
 
 // No value is written twice.
 struct WhatWasRefusedIsNeverSeen {
-  static constexpr std::array heeds{EventKind::emit};
+  static constexpr std::array event_filter{EventKind::emit};
   Map<NodeId, Requested> asked;
   Map<std::pair<std::string, Number>, NodeId> refused;  // and to whom
   Set<std::pair<std::string, Number>> seen;
@@ -246,7 +246,7 @@ struct Disks {
 };
 
 struct DisksComeFirst {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   using RequestName = std::pair<NodeId, Call>;
   const Promise& promise;
   const Disks& disks;
@@ -314,7 +314,7 @@ struct DisksComeFirst {
 };
 
 struct MajoritiesHaveIt {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Promise& promise;
   const Disks& disks;
   const Requests& requests;
@@ -343,7 +343,7 @@ struct MajoritiesHaveIt {
 // --- CP-S8 ---
 
 struct OnlyWhatWasSentIsUnknown {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Requests& requests;
   Set<std::pair<NodeId, Call>> sent_out;
 

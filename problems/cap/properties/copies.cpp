@@ -25,7 +25,7 @@ std::string stamp_text(const Stamp& stamp) {
 // --- CP-S9 ---
 
 struct MajoritiesHaveHeardOfIt {
-  static constexpr std::array heeds{EventKind::send, EventKind::deliver, EventKind::write};
+  static constexpr std::array event_filter{EventKind::send, EventKind::deliver, EventKind::write};
   const Promise& promise;
   const Requests& requests;
   Map<std::string, Map<NodeId, Stamp>> newest;        // of each key, that has reached a node
@@ -77,7 +77,7 @@ struct MajoritiesHaveHeardOfIt {
 // --- CP-S10 ---
 
 struct StampsDecide {
-  static constexpr std::array heeds{EventKind::send, EventKind::deliver};
+  static constexpr std::array event_filter{EventKind::send, EventKind::deliver};
   using Question = std::tuple<NodeId, NodeId, Call>;  // who is asked, and for which request
   using KeyStamp = std::pair<std::string, Stamp>;
   const Requests& requests;

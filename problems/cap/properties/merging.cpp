@@ -20,7 +20,7 @@ constexpr Duration all_know_within = 1'500ms;  // once nothing happens any more
 
 // Everything that clients wanted to change, and what can have made it void.
 struct Changes {
-  static constexpr std::array heeds{EventKind::deliver, EventKind::emit};
+  static constexpr std::array event_filter{EventKind::deliver, EventKind::emit};
   struct Change {
     NodeId client{};
     Requested request;
@@ -147,7 +147,7 @@ const Answered* read_by(const Event& event, const Changes& changes) {
 // --- CP-S3 ---
 
 struct ClientsNeverGoBack {
-  static constexpr std::array heeds{EventKind::emit};
+  static constexpr std::array event_filter{EventKind::emit};
   using Place = std::pair<NodeId, std::string>;  // a client, and a key
   const Promise& promise;
   const Changes& changes;
@@ -205,7 +205,7 @@ struct ClientsNeverGoBack {
 // --- CP-S11 ---
 
 struct NobodyIsAnsweredTooSoon {
-  static constexpr std::array heeds{EventKind::send, EventKind::deliver};
+  static constexpr std::array event_filter{EventKind::send, EventKind::deliver};
   const Promise& promise;
   const Requests& requests;
   Map<std::pair<NodeId, NodeId>, std::uint64_t> highest;  // number, by replica and origin
@@ -236,7 +236,7 @@ struct NobodyIsAnsweredTooSoon {
 struct LateReads {
   const Promise& promise;
   const Changes& changes;
-  const Calm& calm;
+  const Stability& stability;
   Time changed{};
 
   void observe(const Event& event) {
@@ -251,14 +251,15 @@ struct LateReads {
     return read != nullptr && is_late(changes.asked_at.at(event.node)) ? read : nullptr;
   }
   bool is_late(Time time) const {
-    return time > since() + all_know_within && calm.all_connected() && calm.links_are_whole();
+    return time > since() + all_know_within && stability.all_connected() &&
+           stability.links_are_whole();
   }
-  bool are_all_up() const { return calm.up().size() == calm.members().size(); }
-  Time since() const { return std::max(changed, calm.since()); }
+  bool are_all_up() const { return stability.up().size() == stability.members().size(); }
+  Time since() const { return std::max(changed, stability.since()); }
 };
 
 struct ReplicasBecomeEqual {
-  static constexpr std::array heeds{EventKind::emit};
+  static constexpr std::array event_filter{EventKind::emit};
   const LateReads& reads;
   Map<std::string, std::pair<std::vector<Number>, NodeId>> first;  // read where
   Time since{};
@@ -324,13 +325,13 @@ struct VoidElsewhere {
     for (std::size_t place = 0; place < changes.all.size(); ++place) {
       const Changes::Change& one = changes.all[place];
       if (one.outcome != Outcome::done || now - one.answered <= all_know_within) continue;
-      for (const NodeId node : reads.calm.up()) known[node].insert(place);
+      for (const NodeId node : reads.stability.up()) known[node].insert(place);
     }
   }
 };
 
 struct NothingIsLost {
-  static constexpr std::array heeds{EventKind::emit};
+  static constexpr std::array event_filter{EventKind::emit};
   const LateReads& reads;
   const VoidElsewhere& void_elsewhere;
 

@@ -188,7 +188,7 @@ struct EachQuestionIsAnswered {
     return event.kind == EventKind::send ? judge(event) : std::nullopt;
   }
 
-  Reason finish(const properties::Ending& /*ending*/) const {
+  Reason finish(const properties::RunEnd& /*run_end*/) const {
     for (const auto& [node, one] : open) {
       if (auto reason = unanswered(node)) return reason;
     }

@@ -132,7 +132,7 @@ struct Desks {
 // What is the same for S7, S9 and S10: `Rule` judges each such message of a balancer by its desk.
 template <typename Message, typename Rule>
 struct EachSent {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Desks& desks;
 
   Reason observe_before(const Event& event) {
@@ -258,7 +258,7 @@ struct AnswersAreTrue {
 // --- LB-L3 ---
 
 struct RequestsAreAnswered {
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Balancers& balancers;
   Map<std::pair<NodeId, RequestNumber>, Time> open;  // and its latest call
   Set<std::pair<NodeId, RequestNumber>> answered;
@@ -291,27 +291,27 @@ struct RequestsAreAnswered {
     }
     return reason;
   }
-  Reason finish(const properties::Ending& ending) { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) { return judge(run_end.time); }
 
   // Nothing is owed while a call has its time.
   Duration waits_for() const {
     Duration longest{};
     for (const auto& [key, since] : open) {
       if (latest - since <= balancers.find(key.first)->config.call_timeout) continue;
-      longest = std::max(longest, due_of(key.first, since) - calm.since());
+      longest = std::max(longest, due_of(key.first, since) - stability.since());
     }
     for (const auto& [balancer, list] : lists) {
-      longest = std::max(longest, due_of(balancer, list.second) - calm.since());
+      longest = std::max(longest, due_of(balancer, list.second) - stability.since());
     }
     return longest;
   }
   Time due_of(NodeId balancer, Time since) const {
     const Duration timeout = balancers.find(balancer)->config.call_timeout;
-    return std::max(since, calm.since()) + clock_error * timeout + grace;
+    return std::max(since, stability.since()) + clock_error * timeout + grace;
   }
 
   Reason judge(Time now) {
-    if (now <= nothing_before || !calm.all_connected()) return std::nullopt;
+    if (now <= nothing_before || !stability.all_connected()) return std::nullopt;
     nothing_before = now + grace;
     for (const auto& [balancer, list] : lists) {
       const Time due = due_of(balancer, list.second);

@@ -55,8 +55,8 @@ inline const Call* picked(const Event& event) {
 }
 
 // A disturbance leaves queues behind, for longer than a run has.
-inline bool is_undisturbed(const properties::Calm& calm) {
-  return calm.since() == Time{} && calm.up_with('b') == calm.members_with('b');
+inline bool is_undisturbed(const properties::Stability& stability) {
+  return stability.since() == Time{} && stability.up_with('b') == stability.members_with('b');
 }
 
 // A balancer as it is seen from outside: what it was given, and what it has said.

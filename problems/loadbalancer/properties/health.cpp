@@ -20,7 +20,7 @@ namespace {
 // --- LB-S3 ---
 
 struct WhoIsOutGetsNothing {
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Balancers& balancers;
   Map<NodeId, Time> dead;
   Map<Pair, Time> trials;  // the latest call to a dead backend that was allowed
@@ -46,7 +46,7 @@ struct WhoIsOutGetsNothing {
     if (died == dead.end() || are_too_many_dead(*seen)) return std::nullopt;
     const BalancerConfig& config = seen->config;
     const Duration allowed = clock_error * (config.down_after + 2) * config.probe_interval;
-    if (event.time - std::max(died->second, calm.since()) <= allowed) return std::nullopt;
+    if (event.time - std::max(died->second, stability.since()) <= allowed) return std::nullopt;
     const auto trial = trials.try_emplace({event.node, event.peer}, Time::min() / 2).first;
     const bool is_trial = event.time - trial->second >= config.ejection_time / clock_error;
     if (is_trial) trial->second = event.time;
@@ -68,14 +68,14 @@ struct WhoIsWellAgainComesBack {
     Time since{};      // from when on nothing speaks against it
     Duration takes{};  // at most, by a clock that is right
   };
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Pulses& pulses;
   Time now{};
 
   Reason observe(const Event& event) {
     now = event.time;
     const Seen* const seen = picked(event) == nullptr ? nullptr : pulses.balancers.find(event.node);
-    if (seen == nullptr || !calm.all_connected()) return std::nullopt;
+    if (seen == nullptr || !stability.all_connected()) return std::nullopt;
     for (const auto& [backend, due] : returns_of(event.node, *seen)) {
       if (now - due.since <= clock_error * due.takes) continue;
       return fmt::format("{} is up and connected since {}, and {} has not taken it back", backend,
@@ -86,10 +86,10 @@ struct WhoIsWellAgainComesBack {
   Duration waits_for() const {
     Duration longest{};
     for (const auto& [balancer, seen] : pulses.balancers.all) {
-      if (!calm.up().contains(balancer)) continue;
+      if (!stability.up().contains(balancer)) continue;
       for (const auto& [backend, due] : returns_of(balancer, seen)) {
         const Time limit = due.since + clock_error * due.takes;
-        if (now - due.since > due.takes) longest = std::max(longest, limit - calm.since());
+        if (now - due.since > due.takes) longest = std::max(longest, limit - stability.since());
       }
     }
     return longest;
@@ -101,7 +101,7 @@ struct WhoIsWellAgainComesBack {
     Map<NodeId, Return> returns;
     for (const auto& [backend, state] : seen.out) {
       const Pulse& pulse = pulses.of(balancer, backend);
-      const Time marked = std::max(pulse.marks.latest, calm.since());
+      const Time marked = std::max(pulse.marks.latest, stability.since());
       const Time well =
           std::max({marked, pulse.probes.missed_at, pulse.ejected_until(config, now)});
       const Duration ejection = config.ejection_time * std::max(pulse.marks.ejections, 1U) + grace;
@@ -111,10 +111,10 @@ struct WhoIsWellAgainComesBack {
     for (const auto& [backend, since] : seen.doubted) {  // only turns show who is still out
       if (!seen.goes_in_turns() || seen.may_panic || !seen.is_in_list(backend)) continue;
       const Pulse& pulse = pulses.of(balancer, backend);
-      returns[backend] = {std::max({since, pulse.probes.missed_at, calm.since()}),
+      returns[backend] = {std::max({since, pulse.probes.missed_at, stability.since()}),
                           probing + config.ejection_time * pulse.marks.ejections};
     }
-    erase_if(returns, [&](const auto& one) { return !calm.up().contains(one.first); });
+    erase_if(returns, [&](const auto& one) { return !stability.up().contains(one.first); });
     return returns;
   }
 };
@@ -122,7 +122,7 @@ struct WhoIsWellAgainComesBack {
 // --- LB-Q3 ---
 
 struct MostStayIn {
-  static constexpr std::array heeds{EventKind::emit};
+  static constexpr std::array event_filter{EventKind::emit};
   const Balancers& balancers;
 
   Reason observe(const Event& event) {
@@ -146,7 +146,7 @@ struct FailingFastDoesNotPay {
     double picks = 0;          // of the balancer since there were enough of them
     double own = 0;
   };
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Balancers& balancers;
   Map<Pair, Run> runs;
 
@@ -157,7 +157,7 @@ struct FailingFastDoesNotPay {
       Run& run = runs[{event.node, event.peer}];
       run = reply->status == Status::ok ? Run{} : Run{run.failed + 1, run.picks, run.own};
     }
-    const bool is_judged = sent<Call>(event) != nullptr && is_undisturbed(calm);
+    const bool is_judged = sent<Call>(event) != nullptr && is_undisturbed(stability);
     return is_judged ? judge(event, *seen) : std::nullopt;
   }
   Reason judge(const Event& event, const Seen& seen) {

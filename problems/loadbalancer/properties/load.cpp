@@ -47,7 +47,7 @@ bool is_busier(const Load& one, const Load& other) {
 }
 
 struct TheBusiestIsSpared {
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Balancers& balancers;
   const OpenCalls& calls;
   Map<std::pair<NodeId, NodeId>, std::uint32_t> reported;  // to a balancer, by a backend
@@ -69,7 +69,7 @@ struct TheBusiestIsSpared {
     const bool is_by_calls = seen->config.policy == Policy::least_requests;
     const auto& usable = seen->usable;
     const bool is_clear = seen->is_clear && usable.contains(event.peer) &&
-                          are_all_warm(event, *seen) && (is_by_calls || is_undisturbed(calm));
+                          are_all_warm(event, *seen) && (is_by_calls || is_undisturbed(stability));
     // Of two, all balancers would spare the same one: by old news they need not.
     if (!is_clear || usable.size() < (is_by_calls ? 2U : 3U)) return std::nullopt;
     // In doubt the one that is picked has less to do, and the others have more.
@@ -105,11 +105,12 @@ struct TheBusiestIsSpared {
 
 struct NoQueueGrows {
   static constexpr int most = 10;  // seen in 200 runs of 20,000 requests: 4 to 6
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   Map<NodeId, int> queues;
 
   Reason observe(const Event& event) {
-    if (delivered<Call>(event) != nullptr && ++queues[event.node] > most && is_undisturbed(calm)) {
+    if (delivered<Call>(event) != nullptr && ++queues[event.node] > most &&
+        is_undisturbed(stability)) {
       return fmt::format("{} has {} requests at once", event.node, queues[event.node]);
     }
     if (sent<CallReply>(event) != nullptr) --queues[event.node];
@@ -121,7 +122,7 @@ struct NoQueueGrows {
 
 // One moment after the other, at which each balancer picks.
 struct BalancersDiffer {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   static constexpr Duration moment = 20ms;
   static constexpr std::size_t enough = 10;  // of balancers, and of backends
   const Balancers& balancers;
@@ -160,7 +161,7 @@ struct NewcomersWarmUp {
     double own = 0;
     double share = 0;  // of these picks, if all had the same
   };
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Balancers& balancers;
   Map<std::pair<NodeId, NodeId>, Start> young;
   Map<NodeId, std::uint32_t> known;  // usable before this event
@@ -188,7 +189,7 @@ struct NewcomersWarmUp {
     const auto all = static_cast<double>(seen.usable.size());
     for (auto& [pair, start] : young) {
       const bool is_over = event.time - start.since > seen.config.slow_start / clock_error;
-      if (pair.first != event.node || is_over || !is_undisturbed(calm)) continue;
+      if (pair.first != event.node || is_over || !is_undisturbed(stability)) continue;
       start.picks += 1;
       start.own += pair.second == event.peer ? 1 : 0;
       start.share += 1 / all;

@@ -38,7 +38,7 @@ Reason why_ejection_is_not_over(const Pulse& pulse, const BalancerConfig& config
                        config.down_after);
   }
   const Marks& marks = pulse.marks;
-  if (marks.was_down || !is_undisturbed(pulses.calm)) return std::nullopt;
+  if (marks.was_down || !is_undisturbed(pulses.stability)) return std::nullopt;
   const std::uint32_t least = std::max(marks.ejections_surely, 1U);
   const std::uint32_t most = std::max(marks.ejections, 1U);
   const Duration was_out = now - marks.latest;
@@ -81,7 +81,7 @@ Reason judge_probing(const Event& event, const Seen& seen, const Pulses& pulses)
   const Duration interval = seen.config.probe_interval;
   for (const auto& [backend, weight] : seen.weights) {
     const Time probed = pulses.of(event.node, backend).probes.sent_at;
-    const Time since = std::max({probed, value_at(seen.joined, backend), pulses.calm.since()});
+    const Time since = std::max({probed, value_at(seen.joined, backend), pulses.stability.since()});
     const bool is_in_step = pulses.is_exact && probed == since && probed > Time{};
     const Duration allowed = is_in_step ? 7 * interval / 4 : clock_error * interval + grace;
     if (weight == 0 || event.time - since <= allowed) continue;

@@ -163,7 +163,7 @@ void Pulses::note_cap(const Event& event, const Seen& seen) {
 }
 
 bool Pulses::is_steady(const Seen& seen, Time now) const {
-  const Time since = std::max(calm.since(), seen.marked_at);
+  const Time since = std::max(stability.since(), seen.marked_at);
   return seen.out.empty() && seen.doubted.empty() &&
          now - since >= clock_error * seen.config.call_timeout;
 }

@@ -59,7 +59,7 @@ struct Pulse {
 };
 
 struct Pulses {
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Balancers& balancers;
   Map<Pair, Pulse> all;
   Set<NodeId> at_cap;  // balancers that may have as many ejected as they may

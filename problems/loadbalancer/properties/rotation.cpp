@@ -178,7 +178,7 @@ struct CountsStayEven {
 
 // Who has the turn of a number is the program's choice; but the same in each copy of it.
 struct TurnsHaveNumbers {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Balancers& balancers;
   Map<NodeId, NodeId> first_picks;
 

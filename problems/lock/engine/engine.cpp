@@ -40,7 +40,7 @@ class LockVenue final : public engines::Venue {
 
 // LK-S6 asks a client to stop before its lease ends, which it can only if etcd keeps its word. A
 // leader that wakes from a pause may not (etcd's issue 15247).
-properties::Reason belief_in_kept_leases(const Event& event, properties::Judge& strict) {
+properties::Reason belief_in_kept_leases(const Event& event, properties::Checker& strict) {
   const auto* const ended = output_of<LeaseEnded>(event);
   if (ended != nullptr && ended->cause == broken_promise) return std::nullopt;
   return strict.observe(event);

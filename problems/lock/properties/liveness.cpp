@@ -31,7 +31,7 @@ struct TheLockIsGrantedAgain {
     return judge(event.time);
   }
 
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
 
   Duration waits_for() const { return wanting.since.empty() ? Duration{} : patience(); }
 
@@ -92,7 +92,7 @@ struct HandOverIsPrompt {
     return late;
   }
 
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
 
   Duration waits_for() const { return is_owed() && next_waiter() ? hand_over_within : Duration{}; }
 
@@ -255,7 +255,7 @@ struct ReleasesAreRepeated {
     if (is_there) open[event.node] = {own.granted_at, own.lease, event.time};
   }
 
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
 
   Duration waits_for() const { return open.empty() ? Duration{} : repeat_within; }
 
@@ -299,7 +299,7 @@ struct RoundsGoOn {
     return late;
   }
 
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
 
   Duration waits_for() const {
     Duration longest{};
@@ -355,7 +355,7 @@ struct LossIsReported {
     return late;
   }
 
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
 
   Duration waits_for() const { return lost_at.empty() ? Duration{} : lease_and_slack(ledger); }
 

@@ -66,10 +66,11 @@ struct Clocks {
 // just asking for, or had been promised to be told, may have been lost.
 class Trouble {
  public:
-  Trouble(const properties::Calm& calm, const Clocks& clocks) : calm_(calm), clocks_(clocks) {}
+  Trouble(const properties::Stability& stability, const Clocks& clocks)
+      : stability_(stability), clocks_(clocks) {}
 
   void observe(const Event& event) {
-    const bool was_apart = std::exchange(is_apart_, !calm_.all_connected());
+    const bool was_apart = std::exchange(is_apart_, !stability_.all_connected());
     const bool begins_anew = event.kind == EventKind::restart;
     const bool is_lost = event.kind == EventKind::lose;
     if (properties::is_crash(event) || begins_anew || is_lost) harmed_at_ = event.time;
@@ -81,13 +82,13 @@ class Trouble {
   // The store is up, and everybody who is up reaches everybody; clocks are right, and nothing
   // arrives late any more.
   bool is_quiet(Time now) const {
-    return calm_.links_are_whole() && calm_.all_connected() && calm_.up_with('s') > 0 &&
-           !clocks_.any_wrong() && late_until_ <= now;
+    return stability_.links_are_whole() && stability_.all_connected() &&
+           stability_.up_with('s') > 0 && !clocks_.any_wrong() && late_until_ <= now;
   }
-  Time since() const { return std::max(calm_.since(), late_until_); }
+  Time since() const { return std::max(stability_.since(), late_until_); }
   // The last one; none: long before the run.
   Time harmed_at() const { return std::max(harmed_at_, late_until_); }
-  bool is_up(NodeId node) const { return calm_.up().contains(node); }
+  bool is_up(NodeId node) const { return stability_.up().contains(node); }
   const Clocks& clocks() const { return clocks_; }
 
  private:
@@ -105,7 +106,7 @@ class Trouble {
     late_until_ = std::max(late_until_, until);
   }
 
-  const properties::Calm& calm_;
+  const properties::Stability& stability_;
   const Clocks& clocks_;
   bool is_apart_ = false;
   Duration longest_delay_{};

@@ -80,7 +80,7 @@ class QueueVenue final : public engines::Venue {
 
 // QU-S7 has two halves. That a commit is not late it checks at timers and at the end, and a real
 // machine may stall. The other half holds at any speed.
-properties::Reason offsets_are_not_ahead(const Event& event, properties::Judge& whole) {
+properties::Reason offsets_are_not_ahead(const Event& event, properties::Checker& whole) {
   return event.kind == EventKind::timer ? std::nullopt : whole.observe(event);
 }
 

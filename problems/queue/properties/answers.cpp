@@ -225,7 +225,7 @@ struct BuffersHaveAnEnd {
 
 struct ClientsAreAnswered {
   static constexpr Duration soon = 300ms;  // for what needs nobody else, or only one answer
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Disaster& disaster;
   const Refused& refused;
   Map<Number, std::pair<NodeId, Time>> open{};
@@ -244,7 +244,7 @@ struct ClientsAreAnswered {
     }
     return reason;
   }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const {
     return open.empty() || disaster.has_happened ? Duration{} : done_within;
   }
@@ -252,30 +252,31 @@ struct ClientsAreAnswered {
   // A producer may give up on a record while something is wrong, but not on all that come later.
   Reason judge_answer(NodeId node, const Published& answer) const {
     const auto asked = open.find(answer.number);
-    const bool is_calm =
-        asked != open.end() && all_are_well(calm) && asked->second.second - calm.since() > soon;
+    const bool is_calm = asked != open.end() && all_are_well(stability) &&
+                         asked->second.second - stability.since() > soon;
     const bool is_usual = answer.status == Status::ok || answer.status == Status::full ||
                           answer.status == Status::fenced;
     if (is_usual || !is_calm || disaster.has_happened) return std::nullopt;
     return fmt::format("{} gives up on record {} with \"{}\", and nothing has been wrong since {}",
                        node, answer.number, enumerator_name(answer.status),
-                       to_string(calm.since()));
+                       to_string(stability.since()));
   }
   Reason judge_fenced(Time now) const {
     for (const auto& [number, asked] : open) {
       const std::optional<Time> fenced_at = value_at(refused.all, asked.first).fenced_at;
-      if (!fenced_at || now - std::max({*fenced_at, asked.second, calm.since()}) <= soon) continue;
+      if (!fenced_at || now - std::max({*fenced_at, asked.second, stability.since()}) <= soon)
+        continue;
       return fmt::format("{} has known since {} that it is fenced, and lets record {} wait",
                          asked.first, to_string(*fenced_at), number);
     }
     return std::nullopt;
   }
   Reason judge(Time now) const {
-    Reason reason = calm.all_connected() ? judge_fenced(now) : std::nullopt;  // none is paused
+    Reason reason = stability.all_connected() ? judge_fenced(now) : std::nullopt;  // none is paused
     if (reason) return reason;
-    if (!all_are_well(calm) || disaster.has_happened) return std::nullopt;
+    if (!all_are_well(stability) || disaster.has_happened) return std::nullopt;
     for (const auto& [number, asked] : open) {
-      if (now - std::max(asked.second, calm.since()) <= done_within) continue;
+      if (now - std::max(asked.second, stability.since()) <= done_within) continue;
       return fmt::format("{} was asked to publish record {} {} ago, and has not answered",
                          asked.first, number, to_string(now - asked.second));
     }

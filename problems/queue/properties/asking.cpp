@@ -53,7 +53,7 @@ class Repetitions {
 
 struct LeadersAreAskedInOrder {
   static constexpr Duration patience = 300ms;  // so long the one before may still be asked
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   Map<NodeId, std::vector<NodeId>> leaders{};
   Map<std::tuple<NodeId, Partition, NodeId>, Time> replaced_at{};
   Repetitions repetitions{};
@@ -78,8 +78,9 @@ struct LeadersAreAskedInOrder {
     const std::vector<NodeId>& told = value_at(leaders, event.node);
     const NodeId leader = partition < told.size() ? told[partition] : NodeId{};
     const auto replaced = replaced_at.find({event.node, partition, event.peer});
-    const bool has_just_led = replaced != replaced_at.end() &&
-                              event.time - std::max(replaced->second, calm.since()) <= patience;
+    const bool has_just_led =
+        replaced != replaced_at.end() &&
+        event.time - std::max(replaced->second, stability.since()) <= patience;
     if (leader == event.peer || has_just_led) return std::nullopt;
     return fmt::format("{} asks {} about partition {}, and by its latest Metadata {} leads it",
                        event.node, event.peer, partition,

@@ -22,7 +22,7 @@ struct RowsAreEvents {
     if (const auto* const row = output_of<RowWritten>(event)) rows[row->number] = event.time;
     return std::nullopt;
   }
-  Reason finish(const properties::Ending& ending) const {
+  Reason finish(const properties::RunEnd& run_end) const {
     Map<Number, Time> missing = rows;
     for (const auto& log : logs.all) {
       for (const auto& one : log.second) {
@@ -32,7 +32,7 @@ struct RowsAreEvents {
       }
     }
     for (const auto& [number, written_at] : missing) {
-      if (ending.time - written_at <= done_within) continue;
+      if (run_end.time - written_at <= done_within) continue;
       return fmt::format("row {} is in the database, and was never published", number);
     }
     return std::nullopt;

@@ -141,7 +141,7 @@ struct BrokersTellTheTruth {
 
 struct ReadersAreAnswered {
   using Question = std::tuple<NodeId, NodeId, Partition>;
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   Map<Question, Time> open{};
 
   Reason observe(const Event& event) {
@@ -159,9 +159,9 @@ struct ReadersAreAnswered {
   Duration waits_for() const { return open.empty() ? Duration{} : done_within; }
 
   Reason judge(Time now) const {
-    if (!all_are_well(calm)) return std::nullopt;
+    if (!all_are_well(stability)) return std::nullopt;
     for (const auto& [question, asked] : open) {
-      if (now - std::max(asked, calm.since()) <= done_within) continue;
+      if (now - std::max(asked, stability.since()) <= done_within) continue;
       const auto& [broker, from, partition] = question;
       return fmt::format("{} has not answered {}, which reads partition {}", broker, from,
                          partition);
@@ -261,7 +261,7 @@ struct WritersAreToldAtOnce {
     std::optional<Time> since{};
   };
   const Roles& roles;
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const ToldStates& states;
   const Reigns& reigns;
   Set<Asked> come{};  // to this broker, from a producer or from another broker
@@ -316,8 +316,8 @@ struct WritersAreToldAtOnce {
   // After a disturbance it may take another round of questions until the leader is sure.
   Reason judge(Time now) const {
     for (const auto& [asked, one] : waiting) {
-      const bool is_sure = one.why != is_copied || calm.since() == Time{};
-      const bool is_late = one.since && *one.since >= calm.since() &&
+      const bool is_sure = one.why != is_copied || stability.since() == Time{};
+      const bool is_late = one.since && *one.since >= stability.since() &&
                            now - *one.since > (is_sure ? at_once : 3 * at_once);
       if (!is_late) continue;
       return fmt::format(

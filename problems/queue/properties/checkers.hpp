@@ -87,14 +87,14 @@ struct ToldStates {
 };
 
 // Whether all nodes under test are there and hear everybody.
-inline bool all_are_well(const properties::Calm& calm) {
-  return calm.up().size() == calm.members().size() && calm.all_connected() &&
-         calm.links_are_whole();
+inline bool all_are_well(const properties::Stability& stability) {
+  return stability.up().size() == stability.members().size() && stability.all_connected() &&
+         stability.links_are_whole();
 }
 
 // Whether nothing at all has gone wrong so far.
-inline bool is_undisturbed(const properties::Calm& calm) {
-  return calm.since() == Time{} && all_are_well(calm);
+inline bool is_undisturbed(const properties::Stability& stability) {
+  return stability.since() == Time{} && all_are_well(stability);
 }
 
 // A partition in which nobody in sync has kept its disk may have lost what was committed. Nothing

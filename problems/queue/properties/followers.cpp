@@ -23,7 +23,7 @@ struct LaggardsLeave {
     Time at{};
   };
   const Roles& roles;
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const ToldStates& told;
   Map<Partition, PartitionState> states{};
   Map<std::pair<Partition, NodeId>, Time> heard{};   // by the leader; and when it was told
@@ -117,13 +117,13 @@ struct LaggardsLeave {
       const auto wish = wishes.find(partition);
       const bool is_said =  // and again, if there was no answer
           wish != wishes.end() && wish->second.epoch == state.epoch &&
-          event.time - std::max(calm.since(), wish->second.at) < 4 * config->request_timeout;
+          event.time - std::max(stability.since(), wish->second.at) < 4 * config->request_timeout;
       if (state.leader != event.node || is_said) continue;
       for (const NodeId member : state.isr) {
         const auto stuck = missing.find({partition, member});
         const Time copied_at = std::min(heard.at({partition, member}),
                                         stuck == missing.end() ? event.time : stuck->second.second);
-        const Time since = std::max(calm.since(), copied_at);
+        const Time since = std::max(stability.since(), copied_at);
         const bool is_away = event.time - since > 3 * config->replica_lag_max;
         if (member == event.node || !is_away) continue;
         return fmt::format("{} counts {} as in sync, which has copied nothing for {}", event.node,
@@ -245,7 +245,7 @@ struct FollowersCatchUp {
   };
   static constexpr Duration patience = done_within / 2;
   static constexpr unsigned answers_max = 3;  // some may be copies
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   Map<std::pair<NodeId, Partition>, Question> open{};
 
   Reason observe(const Event& event) {
@@ -254,11 +254,11 @@ struct FollowersCatchUp {
     Question& one = open[{event.node, reply->partition}];
     const bool has_news = reply->diverging || !reply->entries.empty();
     const bool is_same = one.answers > 0 && one.offset == reply->offset &&
-                         one.last_epoch == reply->last_epoch && one.since >= calm.since();
+                         one.last_epoch == reply->last_epoch && one.since >= stability.since();
     if (!has_news || !is_same) one = {reply->offset, reply->last_epoch, event.time, 0};
     if (has_news) ++one.answers;
     const bool is_stuck = one.answers > answers_max && event.time - one.since > patience;
-    if (!is_stuck || !all_are_well(calm)) return std::nullopt;
+    if (!is_stuck || !all_are_well(stability)) return std::nullopt;
     return fmt::format(
         "{} has asked {} for the same {} times, offset {} of partition {} behind epoch {}: {}",
         event.node, event.peer, one.answers, one.offset, reply->partition, one.last_epoch,

@@ -23,7 +23,7 @@ constexpr Duration round_time = 400ms;
 
 struct NothingAcknowledgedIsLost {
   static constexpr Duration patience = 3 * round_time / 2;
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Disaster& disaster;
   const Logs& logs;
   Map<Number, std::pair<NodeId, Time>> told{};  // who has said that it is stored, and when
@@ -41,11 +41,11 @@ struct NothingAcknowledgedIsLost {
     }
     return reason;
   }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const { return told.empty() ? Duration{} : patience; }
 
   Reason judge(Time now) const {
-    const bool is_known = all_are_well(calm) && now - calm.since() > patience;
+    const bool is_known = all_are_well(stability) && now - stability.since() > patience;
     if (!is_known || disaster.has_happened) return std::nullopt;
     Set<Number> there;
     for (const auto& log : logs.all) {

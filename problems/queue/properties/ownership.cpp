@@ -73,7 +73,7 @@ struct OnlyTheOwnerWorks {
 struct SharesAreEven {
   static constexpr Duration moment = 300ms;
   const Roles& roles;
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   Map<NodeId, Map<Partition, Time>> read{};
 
   Reason observe(const Event& event) {
@@ -83,8 +83,9 @@ struct SharesAreEven {
     return std::nullopt;
   }
   Duration waits_for() const { return read.empty() ? Duration{} : done_within + moment; }
-  Reason finish(const properties::Ending& ending) const {
-    const bool is_known = all_are_well(calm) && ending.time - calm.since() > done_within + moment;
+  Reason finish(const properties::RunEnd& run_end) const {
+    const bool is_known =
+        all_are_well(stability) && run_end.time - stability.since() > done_within + moment;
     if (!is_known) return std::nullopt;
     Map<NodeId, std::size_t> counts;
     for (const auto& one : roles.all) {
@@ -93,7 +94,7 @@ struct SharesAreEven {
     for (const auto& [member, partitions] : read) {
       counts[member] = static_cast<std::size_t>(
           std::count_if(partitions.begin(), partitions.end(),
-                        [&](const auto& one) { return ending.time - one.second < moment; }));
+                        [&](const auto& one) { return run_end.time - one.second < moment; }));
     }
     const auto [least, greatest] = std::minmax_element(
         counts.begin(), counts.end(),
@@ -180,7 +181,7 @@ struct Handovers {
 // Three times its interval: a clock may run half as fast.
 struct EverybodyShowsSigns {
   const Roles& roles;
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const ToldStates& states;
   const Handovers& handovers;
   Map<NodeId, Time> latest{};
@@ -188,10 +189,11 @@ struct EverybodyShowsSigns {
 
   Reason observe(const Event& event) {
     Reason reason;
-    if (event.kind == EventKind::timer && calm.all_connected()) {  // else somebody may be paused
+    if (event.kind == EventKind::timer &&
+        stability.all_connected()) {  // else somebody may be paused
       reason = judge(event.time);
       if (!reason) reason = judge_followers(event.time);
-      if (!reason && is_undisturbed(calm)) reason = judge_handovers(event.time);
+      if (!reason && is_undisturbed(stability)) reason = judge_handovers(event.time);
     }
     if (const auto* const fetch = sent<ReplicaFetch>(event)) {
       asked[{event.node, fetch->partition}] = event.time;
@@ -205,7 +207,7 @@ struct EverybodyShowsSigns {
   Reason judge(Time now) const {
     for (const auto& [node, last] : latest) {
       const auto config = roles.all.find(node);
-      const bool is_late = config != roles.all.end() && now - std::max(last, calm.since()) >
+      const bool is_late = config != roles.all.end() && now - std::max(last, stability.since()) >
                                                             3 * config->second.heartbeat_interval;
       if (!is_late) continue;
       return fmt::format("{} has sent no heartbeat since {}, and has one to send every {}", node,
@@ -235,7 +237,7 @@ struct EverybodyShowsSigns {
       const bool follows = config != nullptr && state.leader != node && state.leader != NodeId{};
       if (!follows || !is_under_test(node)) continue;
       const auto last = asked.find(place);
-      const Time since = std::max(last == asked.end() ? Time{} : last->second, calm.since());
+      const Time since = std::max(last == asked.end() ? Time{} : last->second, stability.since());
       if (now - since <= 2 * (config->request_timeout + config->fetch_interval)) continue;
       return fmt::format("{} has asked {} for nothing of partition {} since {}", node, state.leader,
                          partition, to_string(since));

@@ -20,7 +20,7 @@ namespace {
 
 struct NothingIsSkipped {
   const Roles& roles;
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Logs& logs;
   Set<Number> done{};
 
@@ -29,12 +29,12 @@ struct NothingIsSkipped {
     if (const auto* const one = output_of<LaidAside>(event)) done.insert(one->record.number);
     return std::nullopt;
   }
-  Reason finish(const properties::Ending& ending) const {
-    if (!roles.has(Role::consumer) || !all_are_well(calm)) return std::nullopt;
+  Reason finish(const properties::RunEnd& run_end) const {
+    if (!roles.has(Role::consumer) || !all_are_well(stability)) return std::nullopt;
     for (const auto& [partition, log] : logs.all) {
       for (const auto& [offset, reading] : log) {
-        const Time since = std::max(reading.first_at, calm.since());
-        const bool is_due = ending.time - since > done_within;
+        const Time since = std::max(reading.first_at, stability.since());
+        const bool is_due = run_end.time - since > done_within;
         if (!is_due || done.contains(reading.record.number)) continue;
         return fmt::format("record {} (offset {} of partition {}) was never processed",
                            reading.record.number, offset, partition);
@@ -57,7 +57,7 @@ struct NothingIsSkipped {
 
 struct SomebodyWorks {
   const Roles& roles;
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Logs& logs;
   const Progress& progress;
   Map<Partition, Offset> committed{};
@@ -70,8 +70,8 @@ struct SomebodyWorks {
   }
   Reason judge(Time now) const {
     const bool can_work =
-        roles.has(Role::consumer) && calm.connected() > 0 && calm.links_are_whole();
-    if (!can_work || now - calm.since() <= done_within) return std::nullopt;
+        roles.has(Role::consumer) && stability.connected() > 0 && stability.links_are_whole();
+    if (!can_work || now - stability.since() <= done_within) return std::nullopt;
     for (const auto& [partition, log] : logs.all) {
       const Offset next = progress.end_of(partition);
       const auto reading = log.find(next);
@@ -81,7 +81,7 @@ struct SomebodyWorks {
       const auto latest = progress.latest.find(partition);
       const Time since = std::max(reading->second.first_at,
                                   latest == progress.latest.end() ? Time{} : latest->second);
-      if (now - std::max(since, calm.since()) <= done_within) continue;
+      if (now - std::max(since, stability.since()) <= done_within) continue;
       return fmt::format("nobody works on partition {}: record {} waits for {}", partition, next,
                          to_string(now - since));
     }
@@ -102,7 +102,7 @@ struct EffectsHappenOnce {
   Map<Place, std::uint64_t> ids{};
   Reason other_id{};  // told at the end: an effect that happens twice is the better story
 
-  Reason finish(const properties::Ending& /*ending*/) const { return other_id; }
+  Reason finish(const properties::RunEnd& /*run_end*/) const { return other_id; }
 
   void note_id(NodeId node, const Apply& work) {
     const std::uint64_t first =
@@ -215,7 +215,7 @@ class Bookmarks {
 
 struct OffsetsSayWhatIsDone {
   const Roles& roles;
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Progress& progress;
   Map<Partition, Offset> committed{};
   Map<Partition, Time> behind_since{};  // what is committed, behind what is finished
@@ -241,15 +241,16 @@ struct OffsetsSayWhatIsDone {
                        one->offset, one->partition, end);
   }
   // A restart now would repeat what is finished.
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const { return behind_since.empty() ? Duration{} : done_within; }
 
   Reason judge(Time now) const {
-    if (behind_since.empty() || !all_are_well(calm)) return std::nullopt;
+    if (behind_since.empty() || !all_are_well(stability)) return std::nullopt;
     const QueueConfig* const config = roles.any(Role::consumer);
-    const bool is_known = is_undisturbed(calm) || now - calm.since() > done_within;
+    const bool is_known = is_undisturbed(stability) || now - stability.since() > done_within;
     if (config == nullptr || !is_known) return std::nullopt;
-    const Duration patience = is_undisturbed(calm) ? 5 * config->commit_interval : done_within / 2;
+    const Duration patience =
+        is_undisturbed(stability) ? 5 * config->commit_interval : done_within / 2;
     for (const auto& [partition, since] : behind_since) {
       if (now - since <= patience) continue;
       return fmt::format(

@@ -13,9 +13,9 @@
 
 namespace dsys::raft {
 
-using properties::Calm;
 using properties::is_crash;
 using properties::Reason;
+using properties::Stability;
 
 std::vector<Property> safety_properties();
 std::vector<Property> election_properties();

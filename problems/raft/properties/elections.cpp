@@ -59,7 +59,7 @@ struct ElectedByAMajority {
 
 // The latest request for a vote, by who is asked and who asks.
 struct VoteRequests {
-  static constexpr std::array heeds{EventKind::deliver};
+  static constexpr std::array event_filter{EventKind::deliver};
   Map<std::pair<NodeId, NodeId>, RequestVote> latest;
 
   void observe(const Event& event) {
@@ -211,7 +211,7 @@ struct AnswersAreTrue {
 // --- RF-S19 ---
 
 struct ConfirmationsAreTrue {
-  static constexpr std::array heeds{EventKind::send};
+  static constexpr std::array event_filter{EventKind::send};
   const Appends& appends;
   const ShownLogs& logs;
 

@@ -47,21 +47,21 @@ std::string held_text(const Result& value) {
 // `has_it` says whether a value is the one that is needed.
 template <typename HasIt>
 history::NamedWitness witness_of(const KeyOperation& one, HasIt has_it) {
-  using history::Bearing;
+  using history::Relevance;
   const Command& call = one.call;
   history::NamedWitness named{.witness = {.invoked = one.invoked}, .name = to_string(call.client)};
   if (one.answer) named.witness.completed = one.completed;
-  Bearing& bearing = named.witness.bearing;
+  Relevance& relevance = named.witness.relevance;
   if (call.operation == Operation::put) {
     named.name += fmt::format("'s {} := {}", call.key, call.value);
-    bearing = has_it(call.value) ? Bearing::gives : Bearing::differs;
+    relevance = has_it(call.value) ? Relevance::gives : Relevance::differs;
   } else if (call.operation == Operation::add) {
     named.name += fmt::format("'s {} += {}", call.key, call.value);
     if (one.answer) named.name += fmt::format(" giving {}", held_text(*one.answer));
-    bearing = !one.answer || has_it(*one.answer) ? Bearing::gives : Bearing::differs;
+    relevance = !one.answer || has_it(*one.answer) ? Relevance::gives : Relevance::differs;
   } else if (one.answer) {
     named.name += fmt::format("'s read giving {}", held_text(*one.answer));
-    bearing = has_it(*one.answer) ? Bearing::sees : Bearing::differs;
+    relevance = has_it(*one.answer) ? Relevance::sees : Relevance::differs;
   }
   return named;
 }
@@ -105,7 +105,7 @@ struct ClientsSeeOneMachine {
   };
   Map<std::string, KeyHistory> history_of;
   Map<NodeId, Outstanding> outstanding;
-  history::Moment now = 0;
+  history::Timestamp now = 0;
 
   Reason observe(const Event& event) {
     if (const auto* const invoked = output_of<Invoked>(event)) {

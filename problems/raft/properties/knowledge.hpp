@@ -35,7 +35,7 @@ struct Electorate {
 // The servers that a program plays: n1, and whoever has a server's timer expire. Puppets and peers
 // have other timers, and need not earn what they say.
 struct Players {
-  static constexpr std::array heeds{EventKind::timer, EventKind::fault};
+  static constexpr std::array event_filter{EventKind::timer, EventKind::fault};
   Set<NodeId> servers{node_id('n', 1)};
   bool keep_time = true;  // none has crashed, paused or had its clock changed
 
@@ -123,8 +123,8 @@ inline Index last_index_in(const AppendEntries& append) {
 // Which append an answer is for: the latest of that peer, unless the server has let some wait, as
 // one does that syncs for many at once.
 struct Appends {
-  static constexpr std::array heeds{EventKind::deliver, EventKind::send, EventKind::crash,
-                                    EventKind::power_loss};
+  static constexpr std::array event_filter{EventKind::deliver, EventKind::send, EventKind::crash,
+                                           EventKind::power_loss};
   static constexpr std::size_t open_max = 16;
   struct Link {
     std::vector<AppendEntries> open;  // oldest first

@@ -47,7 +47,7 @@ struct Contact {
 // Servers whose clocks run faster than a contact allows for. Between two heartbeats they rightly
 // take their leader for dead; as leaders, their followers.
 struct HastyClocks {
-  static constexpr std::array heeds{EventKind::fault};
+  static constexpr std::array event_filter{EventKind::fault};
   static constexpr double percent_max = 200;
   Set<NodeId> servers;
 
@@ -167,7 +167,7 @@ struct DeafLeadersStepDown {
     Time answered_at{};  // when a majority had answered it since the time before
     Set<NodeId> answered_by;
   };
-  const Calm& calm;
+  const Stability& stability;
   const Electorate& electorate;
   const Standings& standings;
   Map<NodeId, Leadership> leadership_of;
@@ -189,7 +189,7 @@ struct DeafLeadersStepDown {
 
   Duration waits_for() const {
     const bool is_owed = std::ranges::any_of(leadership_of, [&](const auto& one) {
-      return standings.leads(one.first) && one.second.answered_at <= calm.since();
+      return standings.leads(one.first) && one.second.answered_at <= stability.since();
     });
     return is_owed && electorate.quorum() > 1 ? deaf_for : Duration{};
   }
@@ -201,7 +201,7 @@ struct DeafLeadersStepDown {
     leadership.answered_by.clear();
   }
   Reason judge(const Leadership& leadership, const Event& event) const {
-    const Time begin = std::max(leadership.answered_at, calm.since());
+    const Time begin = std::max(leadership.answered_at, stability.since());
     if (electorate.quorum() == 1 || event.time - begin <= deaf_for) return std::nullopt;
     return fmt::format("{} goes on leading term {}, though no majority has answered it since {}ms",
                        event.node, leadership.term, leadership.answered_at / 1ms);
@@ -213,19 +213,19 @@ struct DeafLeadersStepDown {
 // In a calm network the first election may end in a race; but leaders do not come and go.
 struct LeadersStay {
   static constexpr unsigned elections_max = 3;
-  const Calm& calm;
+  const Stability& stability;
   Time disturbed_at{};
   unsigned elections = 0;  // since the last disturbance
 
   Reason observe(const Event& event) {
-    const Time calm_before = std::exchange(disturbed_at, calm.since());
+    const Time calm_before = std::exchange(disturbed_at, stability.since());
     const auto* const timeout_now = message_of<TimeoutNow>(event);
-    if (calm.since() != calm_before || timeout_now != nullptr) elections = 0;
+    if (stability.since() != calm_before || timeout_now != nullptr) elections = 0;
     if (output_of<BecameLeader>(event) == nullptr) return std::nullopt;
-    const bool is_whole = calm.connected() == calm.members_with('n');
+    const bool is_whole = stability.connected() == stability.members_with('n');
     if (++elections <= elections_max || !is_whole) return std::nullopt;
     return fmt::format("{} elections were won since {}ms, though nothing was disturbed", elections,
-                       calm.since() / 1ms);
+                       stability.since() / 1ms);
   }
 };
 

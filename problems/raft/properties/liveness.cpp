@@ -22,24 +22,24 @@ constexpr Duration leader_within = 3s;  // 20 T
 constexpr Duration answer_within = 4s;  // an election, and a few retries of the client
 
 // More than half of the servers, dead or alive.
-std::size_t quorum(const Calm& calm) {
-  return calm.members_with('n') / 2 + 1;
+std::size_t quorum(const Stability& stability) {
+  return stability.members_with('n') / 2 + 1;
 }
-bool has_majority(const Calm& calm) {
-  return calm.connected() >= quorum(calm);
+bool has_majority(const Stability& stability) {
+  return stability.connected() >= quorum(stability);
 }
-bool is_whole(const Calm& calm) {
-  return calm.connected() == calm.members_with('n');
+bool is_whole(const Stability& stability) {
+  return stability.connected() == stability.members_with('n');
 }
-bool is_alone(const Calm& calm) {
-  return calm.members_with('n') == 1;
+bool is_alone(const Stability& stability) {
+  return stability.members_with('n') == 1;
 }
 
 // --- RF-L1 ---
 
 // A leader is seen at work when a majority accepts its entries or heartbeats.
 struct SomebodyLeads {
-  const Calm& calm;
+  const Stability& stability;
   Time last_seen{};
   Map<Term, Set<NodeId>> accepted_in;
 
@@ -49,35 +49,36 @@ struct SomebodyLeads {
     if (reply != nullptr && event.kind == EventKind::deliver && reply->success) {
       Set<NodeId>& followers = accepted_in[reply->term];
       followers.insert(event.peer);
-      if (followers.size() + 1 >= quorum(calm)) {
+      if (followers.size() + 1 >= quorum(stability)) {
         last_seen = event.time;
         accepted_in.clear();
       }
     }
-    const bool leads_alone = is_alone(calm) && (output_of<BecameLeader>(event) != nullptr ||
-                                                output_of<Applied>(event) != nullptr);
+    const bool leads_alone = is_alone(stability) && (output_of<BecameLeader>(event) != nullptr ||
+                                                     output_of<Applied>(event) != nullptr);
     if (leads_alone) last_seen = event.time;
     return judge(event.time);
   }
 
-  Reason finish(const properties::Ending& ending) const {
-    if (ending.exhausted) {
+  Reason finish(const properties::RunEnd& run_end) const {
+    if (run_end.exhausted) {
       return fmt::format("no leader at work since {}ms; the servers drown in their own messages",
                          last_seen / 1ms);
     }
-    return judge(ending.time);
+    return judge(run_end.time);
   }
 
   Duration waits_for() const {
-    return has_majority(calm) && last_seen <= calm.since() ? leader_within : Duration{};
+    return has_majority(stability) && last_seen <= stability.since() ? leader_within : Duration{};
   }
 
   Reason judge(Time now) const {
-    const bool leads_itself = is_alone(calm) && last_seen > calm.since();
-    const Time begin = std::max(calm.since(), last_seen);
-    if (!has_majority(calm) || leads_itself || now - begin <= leader_within) return std::nullopt;
+    const bool leads_itself = is_alone(stability) && last_seen > stability.since();
+    const Time begin = std::max(stability.since(), last_seen);
+    if (!has_majority(stability) || leads_itself || now - begin <= leader_within)
+      return std::nullopt;
     return fmt::format("{} of {} servers are connected, yet no leader was at work from {}ms on",
-                       calm.connected(), calm.members_with('n'), begin / 1ms);
+                       stability.connected(), stability.members_with('n'), begin / 1ms);
   }
 };
 
@@ -88,7 +89,7 @@ struct CommandsAreAnswered {
     Time at{};
     std::uint64_t serial = 0;
   };
-  const Calm& calm;
+  const Stability& stability;
   Map<NodeId, Asked> outstanding;
 
   Reason observe(const Event& event) {
@@ -99,22 +100,23 @@ struct CommandsAreAnswered {
     return judge(event.time);
   }
 
-  Reason finish(const properties::Ending& ending) const {
-    if (ending.exhausted && !outstanding.empty()) {
+  Reason finish(const properties::RunEnd& run_end) const {
+    if (run_end.exhausted && !outstanding.empty()) {
       return "commands are open, and the servers drown in their own messages";
     }
-    return judge(ending.time);
+    return judge(run_end.time);
   }
 
   Duration waits_for() const {
-    const bool is_owed = !outstanding.empty() && has_majority(calm) && calm.links_are_whole();
+    const bool is_owed =
+        !outstanding.empty() && has_majority(stability) && stability.links_are_whole();
     return is_owed ? answer_within : Duration{};
   }
 
   Reason judge(Time now) const {
-    if (!has_majority(calm) || !calm.links_are_whole()) return std::nullopt;
+    if (!has_majority(stability) || !stability.links_are_whole()) return std::nullopt;
     for (const auto& [client, asked] : outstanding) {
-      const Time begin = std::max(asked.at, calm.since());
+      const Time begin = std::max(asked.at, stability.since());
       if (now - begin <= answer_within) continue;
       return fmt::format("command {} of {}, asked at {}ms, has no answer after {} of calm",
                          asked.serial, client, asked.at / 1ms, to_string(answer_within));
@@ -126,7 +128,7 @@ struct CommandsAreAnswered {
 // --- RF-L3 ---
 
 struct FollowersCatchUp {
-  const Calm& calm;
+  const Stability& stability;
   Map<NodeId, std::vector<Time>> applied_at;  // of index 1, 2, ... in this life
 
   Reason observe(const Event& event) {
@@ -143,19 +145,20 @@ struct FollowersCatchUp {
                return other.second.size() > done;
              });
     };
-    return is_whole(calm) && std::ranges::any_of(calm.members(), lags) ? leader_within : Duration{};
+    return is_whole(stability) && std::ranges::any_of(stability.members(), lags) ? leader_within
+                                                                                 : Duration{};
   }
 
   // Everything that a server applied early enough before the end is applied everywhere.
-  Reason finish(const properties::Ending& ending) {
-    const bool had_time = is_whole(calm) && ending.time - calm.since() > leader_within;
-    if (!had_time || ending.exhausted) return std::nullopt;
-    for (const NodeId server : calm.members()) {
+  Reason finish(const properties::RunEnd& run_end) {
+    const bool had_time = is_whole(stability) && run_end.time - stability.since() > leader_within;
+    if (!had_time || run_end.exhausted) return std::nullopt;
+    for (const NodeId server : stability.members()) {
       if (!is_under_test(server)) continue;
       const std::size_t done = applied_at[server].size();
       for (const auto& [other, times] : applied_at) {
         if (times.size() <= done) continue;
-        if (ending.time - std::max(times[done], calm.since()) <= leader_within) continue;
+        if (run_end.time - std::max(times[done], stability.since()) <= leader_within) continue;
         return fmt::format("{} has applied {} entries; {} applied index {} at {}ms", server, done,
                            other, done + 1, times[done] / 1ms);
       }

@@ -58,7 +58,7 @@ struct ElectionTimersAreKept {
     memory.stood_in = request->term;
     return judge_draw(memory, event);
   }
-  Reason finish(const properties::Ending& ending) const { return overdue(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return overdue(run_end.time); }
 
   static void follow_timer(Memory& memory, const Event& event) {
     if (event.kind != EventKind::timer && event.kind != EventKind::deliver) return;
@@ -164,7 +164,7 @@ struct RequestsAreAnswered {
     }
     return debts.overdue(event.time);
   }
-  Reason finish(const properties::Ending& ending) const { return debts.overdue(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return debts.overdue(run_end.time); }
   Duration waits_for() const { return debts.waits_for(); }
 
   void owe(const Event& event, std::string_view type, Term term) {
@@ -197,7 +197,7 @@ struct ClientsAreTold {
     if (waits_with[event.peer] == reply->serial) waits_with.erase(event.peer);
     return std::nullopt;
   }
-  Reason finish(const properties::Ending& ending) const { return debts.overdue(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return debts.overdue(run_end.time); }
   Duration waits_for() const { return debts.waits_for(); }
 
   void note_debts(const Event& event) {

@@ -117,7 +117,7 @@ Reason judge_hanging(const CallerBook& book, const Event& event) {
 }
 
 struct TheDeadAreNotCalled {
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Books<CallerBook>& callers;
   Map<NodeId, Time> renewed_at;  // by address
   Time news_lost_at{};
@@ -130,9 +130,9 @@ struct TheDeadAreNotCalled {
     const CallerBook* const book = callers.current;
     if (book == nullptr || sent<Call>(event) == nullptr) return std::nullopt;
     if (Reason reason = judge_hanging(*book, event)) return reason;
-    if (!calm.links_are_whole() || !book->pace.clock_is_true) return std::nullopt;
+    if (!stability.links_are_whole() || !book->pace.clock_is_true) return std::nullopt;
     const ServiceConfig& config = book->config;
-    const Time since = std::max({renewed_at[event.peer], calm.since(), news_lost_at});
+    const Time since = std::max({renewed_at[event.peer], stability.since(), news_lost_at});
     // Two leases: the registry's clock may be slow.
     if (event.time - since <= 2 * config.lease + config.grace + 2 * config.watch_interval)
       return std::nullopt;

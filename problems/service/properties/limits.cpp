@@ -90,12 +90,12 @@ struct RetriesAreSpread {
                        event.node, rounded(pause.length), last.number, last.request,
                        to_string(pause.limit));
   }
-  Reason finish(const properties::Ending& ending) const {
+  Reason finish(const properties::RunEnd& run_end) const {
     Duration limit{};
     for (const Pause& one : pauses) {
       if (one.limit <= limit) continue;
       limit = one.limit;
-      if (Reason reason = judge_spread(limit, ending.time)) return reason;
+      if (Reason reason = judge_spread(limit, run_end.time)) return reason;
     }
     Reason reason = find_fixed_pause();
     return reason ? reason : find_lockstep();

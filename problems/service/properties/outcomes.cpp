@@ -19,7 +19,7 @@ const CallReply* heard_by_user(const Event& event) {
 
 // Judges the requests that come from two seconds after the last trouble on.
 struct ItRecovers {
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   Set<NodeId> ill;
   Time well_since{};
   RequestNumber first = 0;  // of those that count
@@ -29,7 +29,7 @@ struct ItRecovers {
   Time due{};  // of the last of them; until one has come, the soonest that it can be
   Time struck_at{};
 
-  Time judged_from() const { return std::max(well_since, calm.since()) + 2s; }
+  Time judged_from() const { return std::max(well_since, stability.since()) + 2s; }
 
   Reason observe(const Event& event) {
     if (event.kind == EventKind::timer) note_health(event);
@@ -56,19 +56,19 @@ struct ItRecovers {
     well_since = event.time;
   }
   bool is_whole() const {
-    return ill.empty() && calm.up() == calm.members() && calm.all_connected() &&
-           calm.links_are_whole();
+    return ill.empty() && stability.up() == stability.members() && stability.all_connected() &&
+           stability.links_are_whole();
   }
   Duration waits_for() const {
     return is_whole() && due != Time{} ? std::max(due, judged_from()) - struck_at : 0ns;
   }
-  Reason finish(const properties::Ending& ending) const {
-    if (!is_whole() || ending.time < due || asked < 50 || 10 * served >= 9 * asked)
+  Reason finish(const properties::RunEnd& run_end) const {
+    if (!is_whole() || run_end.time < due || asked < 50 || 10 * served >= 9 * asked)
       return std::nullopt;
     return fmt::format(
         "the fault has been over since {}, and the outage is not: the last {} requests "
         "led to {} calls to the instances, and {} were served",
-        rounded(std::max(well_since, calm.since())), asked, attempts, served);
+        rounded(std::max(well_since, stability.since())), asked, attempts, served);
   }
 };
 

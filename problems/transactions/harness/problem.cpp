@@ -33,7 +33,7 @@ const problem::Problem& problem() {
        .flaws = flaws(),
        .alternatives = alternatives(),
        .mark_operation = properties::between<Requested, Answered>,
-       .make_fate = []() -> std::unique_ptr<properties::Summary> {
+       .make_final_state = []() -> std::unique_ptr<properties::Summary> {
          return std::make_unique<TransferFate>();
        },
        .own_verbs = {compare_verb(), history_verb()}});

@@ -205,8 +205,8 @@ struct Disks {
 
 // Since when each node can act, whatever the network does: it is up, and has not paused.
 struct Uptime {
-  static constexpr std::array heeds{EventKind::start, EventKind::restart, EventKind::crash,
-                                    EventKind::power_loss, EventKind::fault};
+  static constexpr std::array event_filter{EventKind::start, EventKind::restart, EventKind::crash,
+                                           EventKind::power_loss, EventKind::fault};
   Set<NodeId> nodes;
   Map<NodeId, Time> since;
   bool are_clocks_right = true;

@@ -91,7 +91,7 @@ struct EndsAreOnTheDisk {
 // --- TX-S15 ---
 
 struct NothingBeginsTwice {
-  static constexpr std::array heeds{EventKind::write};
+  static constexpr std::array event_filter{EventKind::write};
   const Disks& disks;
 
   Reason observe(const Event& event) {

@@ -23,7 +23,7 @@ struct TheCoordinatorDecides {
   const Rounds& rounds;
 
   Reason observe_before(const Event& event) const { return judge(event.time); }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const {
     const bool is_owed = std::any_of(rounds.rows.begin(), rounds.rows.end(),
                                      [](const auto& one) { return !one.second.verdict; });
@@ -55,7 +55,7 @@ struct AllAreTold {
   const Rounds& rounds;
 
   Reason observe_before(const Event& event) const { return judge(event.time); }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const {
     const bool is_owed = std::any_of(rounds.rows.begin(), rounds.rows.end(),
                                      [](const auto& one) { return !owed_in(one.second).empty(); });
@@ -118,7 +118,7 @@ struct CommitsAreToldAgain {
       }
     }
   }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const { return owed.empty() ? Duration{} : sent_within; }
 
   Reason judge(Time now) const {

@@ -31,7 +31,7 @@ struct Doubts {
 // --- TX-L1 ---
 
 struct EveryTransactionEnds {
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Doubts& doubts;
   Map<NodeId, std::pair<Call, Time>> requests;  // of clients
 
@@ -43,16 +43,16 @@ struct EveryTransactionEnds {
     if (output_of<Answered>(event) != nullptr) requests.erase(event.node);
     return reason;
   }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const {
     return requests.empty() && doubts.since.empty() ? Duration{} : answered_within;
   }
 
   Reason judge(Time now) const {
-    const bool all_up = calm.up().size() == calm.members().size();
-    if (!all_up || !calm.all_connected() || !calm.links_are_whole()) return std::nullopt;
+    const bool all_up = stability.up().size() == stability.members().size();
+    if (!all_up || !stability.all_connected() || !stability.links_are_whole()) return std::nullopt;
     const auto is_overdue = [&](Time since) {
-      return now - std::max(since, calm.since()) > answered_within;
+      return now - std::max(since, stability.since()) > answered_within;
     };
     for (const auto& [client, request] : requests) {
       if (!is_overdue(request.second)) continue;
@@ -114,7 +114,7 @@ struct WhatIsOverIsForgotten {
 // --- TX-L3 ---
 
 struct WhoKnowsHelps {
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Doubts& doubts;
   const Disks& disks;
   Map<Piece, Time> known;
@@ -130,7 +130,7 @@ struct WhoKnowsHelps {
       known.try_emplace({finished->transaction, event.node}, event.time);
     }
   }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const {
     for (const auto& [piece, since] : doubts.since) {
       const auto other = known.lower_bound({piece.first, NodeId{}});
@@ -140,14 +140,15 @@ struct WhoKnowsHelps {
   }
 
   Reason judge(Time now) const {
-    if (doubts.since.empty() || !calm.all_connected() || now - calm.since() <= helped_within) {
+    if (doubts.since.empty() || !stability.all_connected() ||
+        now - stability.since() <= helped_within) {
       return std::nullopt;
     }
     for (const auto& [piece, since] : doubts.since) {
-      if (!calm.up().contains(piece.second) || now - since <= helped_within) continue;
+      if (!stability.up().contains(piece.second) || now - since <= helped_within) continue;
       for (const auto& [other, from] : known) {
         const bool could_help = other.first == piece.first && now - from > helped_within &&
-                                calm.up().contains(other.second);
+                                stability.up().contains(other.second);
         if (!could_help) continue;
         return fmt::format("{} is still in doubt about transaction {}, and {} knows the verdict",
                            piece.second, piece.first, other.second);

@@ -84,7 +84,7 @@ struct Grounds {
     bool is_saga = false;
     bool has_reason = false;
   };
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Uptime& uptime;
   NodeId coordinator{};
   Map<TransactionId, Asking> asking;
@@ -147,7 +147,7 @@ struct Grounds {
           "{} turns back with transaction {}: no step was refused, and each still had time",
           coordinator, transaction);
     }
-    if (old.contains(transaction) || calm.since() >= one.since) return std::nullopt;
+    if (old.contains(transaction) || stability.since() >= one.since) return std::nullopt;
     return fmt::format("{} aborts transaction {}: nobody has voted no, and there was still time",
                        coordinator, transaction);
   }
@@ -207,7 +207,7 @@ struct NobodyAbortsForNothing {
 // One way to wait for a lock is to wait for the next copy of the Prepare: so the time counts only
 // while nothing at all goes wrong.
 struct WhoIsAskedVotes {
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   const Uptime& uptime;
   const Claims& claims;
   const Rounds& rounds;
@@ -237,11 +237,11 @@ struct WhoIsAskedVotes {
       }
     }
   }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const { return owed.empty() ? Duration{} : reacted_within; }
 
   Reason judge(Time now) const {
-    if (!calm.all_connected()) return std::nullopt;
+    if (!stability.all_connected()) return std::nullopt;
     for (const auto& [piece, since] : owed) {
       if (!since || uptime.time_had(piece.second, *since, now) <= reacted_within) continue;
       return fmt::format(

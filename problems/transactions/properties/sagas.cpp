@@ -39,7 +39,7 @@ struct AllOrNothingInTheEnd {
     bool is_whole() const { return made.empty() || made.size() == steps; }
     bool is_as_told() const { return !told || (*told == Verdict::commit) == !made.empty(); }
   };
-  const properties::Calm& calm;
+  const properties::Stability& stability;
   Map<TransactionId, Row> rows;
 
   Reason observe_before(const Event& event) {
@@ -70,7 +70,7 @@ struct AllOrNothingInTheEnd {
     }
     return reason;
   }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const {
     const bool is_owed = std::any_of(rows.begin(), rows.end(), [](const auto& one) {
       return !one.second.is_whole() || !one.second.is_as_told();
@@ -79,10 +79,10 @@ struct AllOrNothingInTheEnd {
   }
 
   Reason judge(Time now) const {
-    const bool all_up = calm.up().size() == calm.members().size();
-    if (!all_up || !calm.all_connected() || !calm.links_are_whole()) return std::nullopt;
+    const bool all_up = stability.up().size() == stability.members().size();
+    if (!all_up || !stability.all_connected() || !stability.links_are_whole()) return std::nullopt;
     for (const auto& [transaction, row] : rows) {
-      const bool is_overdue = now - std::max(row.since, calm.since()) > ended_within;
+      const bool is_overdue = now - std::max(row.since, stability.since()) > ended_within;
       if (!is_overdue || row.since == Time{}) continue;
       if (!row.is_whole()) {
         return fmt::format("of transaction {} {} of {} steps are made, and that stays so",
@@ -294,7 +294,7 @@ struct SagasKeepGoing {
     erase_if(latest, [&](const auto& one) { return !is_owed(one.first, one.second); });
     return std::nullopt;
   }
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
   Duration waits_for() const { return latest.empty() ? Duration{} : sent_within; }
 
   bool is_owed(TransactionId transaction, const Asked& one) const {

@@ -52,7 +52,7 @@ struct Patient {
   Reason overdue;
   Duration overdue_since{};
 
-  Reason operator()(const Event& event, properties::Judge& strict) {
+  Reason operator()(const Event& event, properties::Checker& strict) {
     time.observe(event);
     Reason reason = strict.observe(event);
     if (reason && reason != strict.finish({event.time})) return reason;
@@ -68,7 +68,7 @@ struct ExpiryIsLearned {
   std::map<SessionId, NodeId> clients;
   std::map<NodeId, std::vector<LockProtocol::Output>> withheld;
 
-  Reason operator()(const Event& event, properties::Judge& strict) {
+  Reason operator()(const Event& event, properties::Checker& strict) {
     if (const auto* const opened = output_of<SessionOpened>(event)) {
       clients[opened->session] = opened->client;
     }
@@ -95,7 +95,7 @@ struct ExpiryIsLearned {
 struct EpochChanges {
   std::optional<Epoch> first;
 
-  Reason operator()(const Event& event, properties::Judge& /*strict*/) {
+  Reason operator()(const Event& event, properties::Checker& /*strict*/) {
     constexpr Zxid zxids_in_epoch = Zxid{1} << 32U;
     const auto* const created = output_of<ZnodeCreated>(event);
     const auto* const removed = output_of<ZnodeRemoved>(event);

@@ -18,10 +18,10 @@
 
 namespace dsys::zklock {
 
-using properties::Calm;
 using properties::is_boot;
 using properties::is_crash;
 using properties::Reason;
+using properties::Stability;
 using properties::value_at;
 
 std::vector<Property> safety_properties();
@@ -247,7 +247,7 @@ struct Clocks {
 
 // Whether, and since when, nobody is disturbed. Time limits run only then.
 struct Peace {
-  const Calm& calm;
+  const Stability& stability;
   const Clocks& clocks;
   Duration longest_timeout{};  // of all sessions
 
@@ -260,9 +260,9 @@ struct Peace {
   // Everybody who is up can work together, with a majority of the ensemble and with the resource.
   // Where no fault event tells of a crash, connected() still counts the dead.
   bool is_calm() const {
-    return calm.links_are_whole() && calm.connected() >= calm.up_with('n') &&
-           calm.has_majority_up('s') && calm.up_with('r') == calm.members_with('r') &&
-           !clocks.were_wrong;
+    return stability.links_are_whole() && stability.connected() >= stability.up_with('n') &&
+           stability.has_majority_up('s') &&
+           stability.up_with('r') == stability.members_with('r') && !clocks.were_wrong;
   }
 
   // After a disturbance it takes a while until there is a leader, and all are connected to it. A
@@ -270,12 +270,12 @@ struct Peace {
   Time settled_at() const {
     constexpr Duration settling = 5s;
     constexpr Duration next_server = 2400ms;
-    if (calm.since() == 0ms) return 0ms;
-    return calm.since() + std::max(settling, longest_timeout * 2 / 3 + next_server);
+    if (stability.since() == 0ms) return 0ms;
+    return stability.since() + std::max(settling, longest_timeout * 2 / 3 + next_server);
   }
 
   // How long after the last disturbance a limit is over.
-  Duration with_settling(Duration limit) const { return settled_at() - calm.since() + limit; }
+  Duration with_settling(Duration limit) const { return settled_at() - stability.since() + limit; }
 };
 
 // What each client is to do. Nothing is known of it in a search.

@@ -330,7 +330,7 @@ struct CarriesOn {
     }
   }
 
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
 
   Duration waits_for() const {
     Duration longest{};

@@ -30,14 +30,15 @@ struct TheLockIsOwnedAgain {
   const Peace& peace;
   const Lag& lag;
   const Wanting& wanting;
-  Calm calm;  // not the clerk's, for which one message lost to an absent resource ends all calm
+  Stability
+      stability;  // not the clerk's, for which one message lost to an absent resource ends all calm
   bool has_lost_server = false;
   Map<std::string, Time> moved_at;  // when the lock was last acquired, or given back
   Time nothing_before{};            // unless somebody tells something
 
   Reason observe(const Event& event) {
     if (!is_telling(event) && event.time < nothing_before) return std::nullopt;
-    calm.observe(event);
+    stability.observe(event);
     has_lost_server = has_lost_server || (is_crash(event) && is_server(event.node));
     if (const auto* const acquired = output_of<Acquired>(event)) {
       moved_at[acquired->lock] = event.time;
@@ -49,7 +50,7 @@ struct TheLockIsOwnedAgain {
     return judge(event.time);
   }
 
-  Reason finish(const properties::Ending& ending) { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) { return judge(run_end.time); }
 
   Duration waits_for() const { return wanting.since.empty() ? Duration{} : patience(); }
 
@@ -60,15 +61,16 @@ struct TheLockIsOwnedAgain {
 
   Reason judge(Time now) {
     nothing_before = Time::max();
-    if (!Peace{calm, peace.clocks}.is_calm()) return std::nullopt;
+    if (!Peace{stability, peace.clocks}.is_calm()) return std::nullopt;
     for (const auto& [claimant, since] : wanting.since) {
       const auto moved = moved_at.find(claimant.lock);
       const Time moved_then = moved == moved_at.end() ? Time{} : moved->second;
-      const Time end = std::max({since, calm.since(), moved_then, lag.excused_until}) + patience();
+      const Time end =
+          std::max({since, stability.since(), moved_then, lag.excused_until}) + patience();
       nothing_before = std::min(nothing_before, end);
       if (now <= end) continue;
       const auto owner = ledger.owner(claimant.lock);
-      const bool is_held = owner && calm.up().contains(*owner);
+      const bool is_held = owner && stability.up().contains(*owner);
       if (now <= end + (is_held ? longest_work : 0s)) continue;
       return fmt::format("{} waits for the lock {} since {}ms; {}", claimant.client, claimant.lock,
                          since / 1ms,
@@ -126,7 +128,7 @@ struct ReleaseIsPrompt {
     }
   }
 
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
 
   Duration waits_for() const {
     return turns.empty() ? Duration{} : peace.with_settling(hand_over_within);
@@ -194,7 +196,8 @@ struct NoHerd {
       }
     }
     // Who connects again looks again.
-    const bool is_over = output_of<Acquired>(event) != nullptr || peace.calm.since() == event.time;
+    const bool is_over =
+        output_of<Acquired>(event) != nullptr || peace.stability.since() == event.time;
     if (is_over) is_changing_hands = false;
     if (event.kind == EventKind::send) return judge_event(event);
     if (event.kind == EventKind::deliver) return judge_request(event);
@@ -248,7 +251,7 @@ struct NoLostWakeUp {
     }
   }
 
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
 
   Duration waits_for() const {
     const auto waits = [&](const auto& one) {
@@ -336,7 +339,7 @@ struct NothingIsLeftBehind {
     erase_if(due, [&](const auto& one) { return ledger.znode(one.first).client == client; });
   }
 
-  Reason finish(const properties::Ending& ending) const { return judge(ending.time); }
+  Reason finish(const properties::RunEnd& run_end) const { return judge(run_end.time); }
 
   Duration waits_for() const {
     return due.empty() ? Duration{} : peace.with_settling(removal_within);

@@ -120,7 +120,7 @@ TEST_CASE("keys that cannot be read are refused") {
 }
 
 TEST_CASE("a reader that goes away ends the program quietly") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "dsys raft demo --scenario crash-storm --trace all | head -n 1; "
       "echo \"${PIPESTATUS[0]}\"");
   CHECK(ran.err.empty());
@@ -130,13 +130,13 @@ TEST_CASE("a reader that goes away ends the program quietly") {
 }
 
 TEST_CASE("a reader that goes away is no error even where the signal is ignored") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("trap '' PIPE; dsys raft demo --scenario crash-storm --trace all | head -n 1");
   CHECK(ran.err.empty());
 }
 
 TEST_CASE("a full disk is said in one line") {
-  const Ran ran = run_shell("dsys raft demo >/dev/full");
+  const ProgramResult ran = run_shell("dsys raft demo >/dev/full");
   CHECK(ran.status == 2);
   CHECK(ran.err == "dsys: standard output: cannot be written (No space left on device)\n");
 }

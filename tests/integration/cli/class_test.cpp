@@ -10,7 +10,7 @@ namespace dsys {
 namespace {
 
 // `student FOLDER LINES` makes a kit that runs these lines; $right is the reference.
-Ran in_class(const std::string& commands) {
+ProgramResult in_class(const std::string& commands) {
   return run_shell("PATH=$(dirname '" + program + R"('):$PATH; right='exec dsys hashring node'
 student() {
   mkdir -p "$1"; echo '{"problem":"hashring","run":["sh","node.sh"]}' >"$1/dsys.json"
@@ -31,7 +31,7 @@ dsys raft start class/fay >/dev/null
 }  // namespace
 
 TEST_CASE("a class has a line for each student, and what many got wrong") {
-  const Ran ran = in_class(mixed_class + "dsys hashring grade class/* --group A");
+  const ProgramResult ran = in_class(mixed_class + "dsys hashring grade class/* --group A");
   CAPTURE(ran.out);
   CHECK(ran.status == 1);
   CHECK(has(ran.out, "7 students"));
@@ -48,7 +48,7 @@ TEST_CASE("a class has a line for each student, and what many got wrong") {
 }
 
 TEST_CASE("the folder of a class is the class, with or without the problem, with any jobs") {
-  const Ran ran = in_class(
+  const ProgramResult ran = in_class(
       "student export/class/a \"$right\"; student export/class/b \"$right --flaw no-wrap\"; "
       "dsys hashring grade export/class/* --group A --jobs 1 >each; "
       "dsys grade export/class/ --group A --jobs 4 | cmp - each && "
@@ -57,10 +57,10 @@ TEST_CASE("the folder of a class is the class, with or without the problem, with
 }
 
 TEST_CASE("a class is written for spreadsheets, JUnit, Gradescope and programs") {
-  const Ran ran = in_class(mixed_class +
-                           "dsys hashring grade class --group A --json --csv c --junit j "
-                           "--gradescope class/scope --reports told >&2; "
-                           "cat c j class/scope/{dee,eve}.json 'told/=1+1.txt'");
+  const ProgramResult ran = in_class(mixed_class +
+                                     "dsys hashring grade class --group A --json --csv c --junit j "
+                                     "--gradescope class/scope --reports told >&2; "
+                                     "cat c j class/scope/{dee,eve}.json 'told/=1+1.txt'");
   CAPTURE(ran.out);
   CHECK(ran.out.starts_with("\uFEFFstudent,status,points,of,passed,stage,\"A\",first_loss\r\n"));
   CHECK(has(ran.out, "\n\"'=1+1\",graded,0,20,false,,0,\"A: HR-S2 Successor\"\r\n"));
@@ -82,7 +82,7 @@ TEST_CASE("a class is written for spreadsheets, JUnit, Gradescope and programs")
 
 TEST_CASE("a report has the story, and a replay that works in the student's folder") {
   for (const std::string how : {"", "--submission"}) {
-    const Ran ran = in_class(
+    const ProgramResult ran = in_class(
         "student far/ben \"$right --flaw no-wrap\"; dsys hashring grade far/ben --group A " + how +
         R"( --gradescope r.json >/dev/null; cat r.json >&2; cd far/ben
 python3 -c 'import json; print(json.load(open("../../r.json"))["tests"][0]["output"])' |
@@ -95,7 +95,7 @@ python3 -c 'import json; print(json.load(open("../../r.json"))["tests"][0]["outp
 }
 
 TEST_CASE("a replay leads to a kit that lies deeper in the student's folder") {
-  const Ran ran = in_class(
+  const ProgramResult ran = in_class(
       "student 'ben/hand in' \"$right --flaw no-wrap\"; dsys hashring grade ben --group A "
       "--reports r --submission "
       ">/dev/null; cd ben; sed -n '/Replay:/,/--trace all/{s/.*Replay://;p;/--trace all/q}' "
@@ -104,7 +104,7 @@ TEST_CASE("a replay leads to a kit that lies deeper in the student's folder") {
 }
 
 TEST_CASE("students are named by what differs, and told why they have nothing to grade") {
-  const Ran ran = in_class(
+  const ProgramResult ran = in_class(
       "for name in ada ben; do student c/$name/ring 'echo SyntaxError: $$ >&2'; done; mkdir -p "
       "c/cy/ring; "
       "touch c/cy/ring/all.zip; dsys hashring grade c/*/ring --group A");
@@ -121,7 +121,7 @@ TEST_CASE("students of one name are told apart by their folders") {
 }
 
 TEST_CASE("what the same students lose by one mistake is told once") {
-  const Ran ran = in_class(
+  const ProgramResult ran = in_class(
       "for name in ada ben; do student c/$name \"$right --flaw remove-by-hash\"; done; "
       "dsys hashring grade c --stage 3");
   CAPTURE(ran.out);
@@ -130,7 +130,7 @@ TEST_CASE("what the same students lose by one mistake is told once") {
 }
 
 TEST_CASE("a language that the machine lacks costs its student nothing") {
-  const Ran ran = in_class(
+  const ProgramResult ran = in_class(
       "student ada false; sed -i s/'\"sh\"'/'\"cobol9\"'/ ada/dsys.json; "
       "dsys hashring grade ada --submission --gradescope r.json; status=$?; ls; exit $status");
   CHECK(has(ran.out, "not judged: this machine has no 'cobol9'"));
@@ -147,7 +147,7 @@ TEST_CASE("a kit that lies in the folder of the class does not hide the class") 
 }
 
 TEST_CASE("the replay of a program that fails at its start shows its last words") {
-  const Ran ran = in_class(
+  const ProgramResult ran = in_class(
       "student dee 'echo a slip >&2; exit 1'; dsys hashring grade dee --group A --reports r "
       ">/dev/null; cd dee; sed -n '/Replay:/,/--trace all/{s/.*Replay://;p}' ../r/dee.txt | sh");
   CHECK(has(ran.out, "| a slip"));
@@ -155,8 +155,9 @@ TEST_CASE("the replay of a program that fails at its start shows its last words"
 
 TEST_CASE("without hints there is none, in any form") {
   const std::string grade = "dsys hashring grade ben --group A --no-hints ";
-  const Ran ran = in_class("student ben \"$right --flaw no-wrap\"; " + grade + "--junit j; " +
-                           grade + "--json --reports r --gradescope g; cat j r/* g/*");
+  const ProgramResult ran =
+      in_class("student ben \"$right --flaw no-wrap\"; " + grade + "--junit j; " + grade +
+               "--json --reports r --gradescope g; cat j r/* g/*");
   CHECK(has(ran.out, "What led to it"));
   CHECK_FALSE(has(ran.out, "Hint:"));
   CHECK_FALSE(has(ran.out, "Which point is the first"));
@@ -164,7 +165,7 @@ TEST_CASE("without hints there is none, in any form") {
 }
 
 TEST_CASE("a class's grade changes neither the teacher's progress nor a student's folder") {
-  const Ran ran = in_class(
+  const ProgramResult ran = in_class(
       "student class/ada \"touch left; $right\"; mkdir tmp; TMPDIR=$PWD/tmp "
       "dsys hashring grade class --stage 1 >/dev/null && ls class/ada tmp && dsys progress --json "
       ">&2");
@@ -186,7 +187,7 @@ MINE=1 HOME=$PWD/home TMPDIR=$PWD/tmp dsys hashring grade class --group A --json
   CHECK(has(in_class(looking + "none").out, "found: variable class link home written."));
   for (const std::string walls : {"namespaces", "landlock"}) {
     CAPTURE(walls);
-    const Ran ran = in_class(looking + walls);
+    const ProgramResult ran = in_class(looking + walls);
     if (has(ran.err, "this system does not allow it")) {
       MESSAGE("not tried: this system has no ", walls);
       continue;
@@ -197,7 +198,7 @@ MINE=1 HOME=$PWD/home TMPDIR=$PWD/tmp dsys hashring grade class --group A --json
 }
 
 TEST_CASE("a program that forks or never answers costs only its own student") {
-  const Ran ran = in_class(
+  const ProgramResult ran = in_class(
       "student class/a 'for i in $(seq 40); do sleep 100 & done; wait'; student class/b "
       "\"$right\"; "
       "student late 'sleep 100'; dsys hashring grade class --group A; "
@@ -211,7 +212,7 @@ TEST_CASE("a program that forks or never answers costs only its own student") {
 }
 
 TEST_CASE("Ctrl-C ends all programs of a class, and what is done is told and written") {
-  const Ran ran = in_class(
+  const ProgramResult ran = in_class(
       "student class/a \"$right\"; student class/b 'echo $$ >'$PWD'/pid; sleep 1000'; "
       "student class/c \"$right\"; mkdir tmp; set -m; TMPDIR=$PWD/tmp '" +
       program +
@@ -226,7 +227,7 @@ TEST_CASE("Ctrl-C ends all programs of a class, and what is done is told and wri
 }
 
 TEST_CASE("Ctrl-C before the first grade leaves the files of an earlier grading") {
-  const Ran ran =
+  const ProgramResult ran =
       in_class("student a 'echo $$ >'$PWD'/pid; sleep 1000'; echo earlier >c; set -m; '" + program +
                "' hashring grade a --group A --csv c --sandbox none >/dev/null & "
                "until [ -s pid ]; do sleep 0.05; done; kill -INT $!; wait $!; cat c");

@@ -16,7 +16,7 @@ using Offered = std::vector<std::string>;
 
 // Without what each means.
 Offered offered_after(const std::string& typed) {
-  const Ran ran = run_dsys("completion --of " + typed);
+  const ProgramResult ran = run_dsys("completion --of " + typed);
   CHECK(ran.status == 0);
   CHECK(ran.err.empty());
   Offered words;
@@ -75,7 +75,7 @@ TEST_CASE("completion runs no command, and says nothing of words that are none")
 }
 
 TEST_CASE("the manual has a page for each problem, and every option that a verb's help has") {
-  const Ran ran = run_shell(R"sh(dsys manual man >/dev/null && cat man/dsys.1 &&
+  const ProgramResult ran = run_shell(R"sh(dsys manual man >/dev/null && cat man/dsys.1 &&
       for verb in $(dsys completion --of cache '' | cut -f1 | grep -vx help); do
         for option in $(dsys cache $verb --help | grep -oE '^ +--[a-z-]+'); do
           sed 's/\\-/-/g' man/dsys-cache.1 | grep -qF -e "fB$option\\fR" || echo "$option" >&2

@@ -10,7 +10,7 @@
 
 namespace dsys {
 TEST_CASE("break shows the shortest way that a search finds, and where the reference parts") {
-  const Ran ran = run_dsys("raft break no-voted-for --search");
+  const ProgramResult ran = run_dsys("raft break no-voted-for --search");
   CHECK(ran.status == 1);
   CHECK(has(ran.out, "has 7 steps"));
   CHECK(has(ran.out, "BROKEN    RF-S6"));
@@ -27,12 +27,12 @@ TEST_CASE("break shows the shortest way that a search finds, and where the refer
 }
 
 TEST_CASE("check explores, says what was covered, and ends with status 1 at a violation") {
-  const Ran holds = run_dsys("raft check --explore lost-answer");
+  const ProgramResult holds = run_dsys("raft check --explore lost-answer");
   CHECK(holds.status == 0);
   CHECK(has(holds.out, "holds  lost-answer"));
   CHECK(has(holds.out, "at most 2 NextOperation"));
   CHECK_FALSE(has(holds.out, "seeds"));
-  const Ran broken = run_dsys("raft check --explore lost-answer --impl flaw:no-session");
+  const ProgramResult broken = run_dsys("raft check --explore lost-answer --impl flaw:no-session");
   CHECK(broken.status == 1);
   CHECK(has(broken.out, "BROKEN    RF-S9"));
   CHECK(has(broken.out, "--save FILE"));
@@ -53,7 +53,7 @@ TEST_CASE("a search stops at its memory, and says so") {
 }
 
 TEST_CASE("a way is saved, and replayed exactly") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "dsys raft break local-read --save way.json >broken; dsys raft demo --replay way.json; "
       "echo \"status $?\"; cat broken");
   const std::size_t middle = ran.out.find("status 1\n");
@@ -64,7 +64,7 @@ TEST_CASE("a way is saved, and replayed exactly") {
   const std::size_t last = replayed.find("The guarantee");
   REQUIRE(first != std::string::npos);
   CHECK(has(broken, replayed.substr(first, last - first)));
-  const Ran reference = run_shell(
+  const ProgramResult reference = run_shell(
       "dsys raft check --explore old-leader-reads --impl flaw:local-read --save way.json; "
       "dsys raft demo --replay way.json --impl reference");
   CHECK(reference.status == 0);
@@ -106,14 +106,15 @@ TEST_CASE("a way that a search found with a program is replayed with it") {
   const std::string node = program + " raft node --flaw no-voted-for'";
   const std::string saved =
       "dsys raft check --explore elections --save way.json --exec '" + node + " >/dev/null; ";
-  const Ran ran = run_shell(saved + "dsys raft demo --replay way.json --impl 'exec:" + node);
+  const ProgramResult ran =
+      run_shell(saved + "dsys raft demo --replay way.json --impl 'exec:" + node);
   CHECK(ran.status == 1);
   CHECK(has(ran.out, "BROKEN    RF-S6"));
   CHECK(has(ran.out, "at step 7: "));
 }
 
 TEST_CASE("a file runs no command that the command line does not name") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       R"(echo '{"problem":"raft","exploration":"elections","implementation":"exec:touch ran",)"
       R"("steps":[{"step":"crash","node":"n1"}]}' >way; dsys raft demo --replay way; ls)");
   CHECK(has(ran.err, "it is the way of a program, 'exec:touch ran'; say which is to go it"));
@@ -125,14 +126,14 @@ TEST_CASE("a program that cannot be explored is told why, and the search ends wi
     return run_shell("echo 'while read event; do echo '\\''" + answer +
                      "'\\''; done' >node; dsys raft check --explore lost-answer --exec 'sh node'");
   };
-  const Ran stateless = with(R"({"effects":[]})");
+  const ProgramResult stateless = with(R"({"effects":[]})");
   CHECK(stateless.status == 1);
   CHECK(has(stateless.out, "FAILED"));
   CHECK(has(stateless.out, "its answers carry no \"state\""));
-  const Ran idle = with(R"({"effects":[],"state":1})");
+  const ProgramResult idle = with(R"({"effects":[],"state":1})");
   CHECK(idle.status == 1);
   CHECK(has(idle.out, "has not set the timer"));
-  const Ran absent = run_dsys("raft check --explore lost-answer --exec /no/such");
+  const ProgramResult absent = run_dsys("raft check --explore lost-answer --exec /no/such");
   CHECK(absent.status == 1);
   CHECK(has(absent.out, "FAILED"));
 }
@@ -150,7 +151,7 @@ TEST_CASE(
         "; echo '{\"effects\":[],\"state\":1}';;\nesac; done\nEND\n"
         "dsys raft check --explore elections --exec 'sh node'");
   };
-  const Ran fails = on_timer("exit 7");
+  const ProgramResult fails = on_timer("exit 7");
   CHECK(fails.status == 1);
   CHECK(has(fails.out, "A shortest way to the violation, 1 step:"));
   CHECK(has(fails.out, "1  n1  timer          ElectionTimeout"));

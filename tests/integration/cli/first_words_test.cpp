@@ -26,7 +26,7 @@ TEST_CASE("first words: a verb may stand before its problem") {
            {"retention queue", "queue retention"}}) {
     const std::string words = typed;  // clang 14 captures no binding
     CAPTURE(words);
-    const Ran ran = run_dsys(typed);
+    const ProgramResult ran = run_dsys(typed);
     CHECK(ran.status == 0);
     CHECK(ran.out == run_dsys(meant).out);
   }
@@ -57,7 +57,7 @@ TEST_CASE("an answer tells neither of what did not happen, nor compares a run wi
 }
 
 TEST_CASE("first words: a folder with the name of a problem is still graded") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell(R"(mkdir raft; echo '{"problem":"nosuch","run":["x"]}' >raft/dsys.json;)"
                 "dsys grade raft");
   check_refused(ran, "'nosuch'");
@@ -74,7 +74,7 @@ TEST_CASE("first words: the name of a system runs its demo, and says which comma
            {"saga", "transactions demo --protocol saga"}}) {
     const std::string words = typed;  // clang 14 captures no binding
     CAPTURE(words);
-    const Ran ran = run_dsys(typed);
+    const ProgramResult ran = run_dsys(typed);
     CHECK(ran.status == 0);
     CHECK(ran.out == run_dsys(meant).out);
     CHECK(ran.err == "dsys: that was `dsys " + meant + "`\n");
@@ -99,7 +99,7 @@ TEST_CASE("first words: the list names aliases and own verbs, a problem's help i
 }
 
 TEST_CASE("first words: a problem's own demo and its own verbs count as demos") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("for i in 1 2; do dsys cap; dsys queue retention; done >/dev/null; dsys progress");
   CHECK(has(ran.out, "cap           1 demo\n"));
   CHECK(has(ran.out, "queue         1 demo\n"));

@@ -10,7 +10,7 @@
 namespace dsys {
 
 TEST_CASE("a search tells how a program fails, also if its states are places in a table") {
-  const Ran ran = run_shell(R"(cat >node.py <<'END'
+  const ProgramResult ran = run_shell(R"(cat >node.py <<'END'
 import json, sys
 table = []
 for event in map(json.loads, sys.stdin):
@@ -30,7 +30,7 @@ dsys raft check --explore elections --exec 'python3 node.py')");
 }
 
 TEST_CASE("a story has the timer that fired last, and no other") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "dsys raft grade --group A1 --impl flaw:no-voted-for >told; "
       "grep -c 'What led to it' told; grep -cE '^ +[0-9.]+ms  n[0-9] +timer ' told");
   CHECK(ran.out == "1\n1\n");
@@ -43,7 +43,7 @@ TEST_CASE("one run is not told as several") {
 namespace {
 
 // The kit k, whose program is these lines, is watched until the commands are done.
-Ran watched(const std::string& lines, const std::string& commands) {
+ProgramResult watched(const std::string& lines, const std::string& commands) {
   return run_shell(R"(mkdir k; echo '{"problem":"hashring","run":["sh","node.sh"]}' >k/dsys.json; )"
                    "echo '" +
                    lines + "' >k/node.sh; '" + program +
@@ -59,8 +59,9 @@ TEST_CASE("a watched grade begins anew whenever a source is saved, and tells onl
     return "until [ -e " + mark + " ]; do sleep 0.05; done; echo '" + lines +
            "' >n; mv n k/node.sh";
   };
-  const Ran ran = watched(waiting("first"), save("first", waiting("second")) + "; " +
-                                                save("second", program + " hashring node"));
+  const ProgramResult ran =
+      watched(waiting("first"),
+              save("first", waiting("second")) + "; " + save("second", program + " hashring node"));
   CHECK(ran.out.starts_with("'node.sh' has changed: beginning anew.\n'node.sh' has changed"));
   CHECK(has(ran.out, "20 of 20 points"));
   CHECK_FALSE(has(ran.out, "gave no answer"));
@@ -84,7 +85,8 @@ TEST_CASE("a lost linearizability names the request that came twice from one of 
 }
 
 TEST_CASE("a program that writes into its watched folder is not graded for ever") {
-  const Ran ran = watched("echo $$ >>log; touch log-$$; " + program + " hashring node", "true");
+  const ProgramResult ran =
+      watched("echo $$ >>log; touch log-$$; " + program + " hashring node", "true");
   CHECK(has(ran.out, "20 of 20 points"));
   CHECK_FALSE(has(ran.out, "beginning anew"));
 }

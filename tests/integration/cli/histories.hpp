@@ -38,8 +38,8 @@ inline std::string history(const std::string& lines) {
   return text;
 }
 
-inline Ran checked(const std::string& model, const std::string& text,
-                   const std::string& options = "") {
+inline ProgramResult checked(const std::string& model, const std::string& text,
+                             const std::string& options = "") {
   return run_shell("cat >h.jsonl <<'END'\n" + text + "\nEND\ndsys history check h.jsonl --model " +
                    model + " " + options);
 }
@@ -55,7 +55,7 @@ inline std::string joined(const std::string& text) {
 inline void check_wrong(const std::string& model, const std::string& lines,
                         const std::string& part) {
   CAPTURE(lines);
-  const Ran ran = checked(model, history(lines));
+  const ProgramResult ran = checked(model, history(lines));
   CAPTURE(ran.out);
   CHECK(ran.status == 1);
   CHECK(has(ran.out, "NOT right (model " + model + "): 1 fault"));
@@ -65,13 +65,14 @@ inline void check_wrong(const std::string& model, const std::string& lines,
 inline void check_right(const std::string& model, const std::string& lines,
                         const std::string& part) {
   CAPTURE(lines);
-  const Ran ran = checked(model, history(lines));
+  const ProgramResult ran = checked(model, history(lines));
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "Nothing is wrong (model " + model + ")"));
   CHECK(has(joined(ran.out), part));
 }
 
-inline void check_said(const Ran& ran, int status, std::initializer_list<const char*> parts) {
+inline void check_said(const ProgramResult& ran, int status,
+                       std::initializer_list<const char*> parts) {
   CAPTURE(ran.out);
   CAPTURE(ran.err);
   CHECK(ran.status == status);

@@ -98,7 +98,7 @@ std::vector<std::string> forms_of(const std::vector<Json>& records) {
 }
 
 // With one record a line, both have the same numbers.
-std::string in_lines(const Ran& ran) {
+std::string in_lines(const ProgramResult& ran) {
   std::string text = joined(ran.out + ran.err);
   for (auto at = text.find("record"); at != std::string::npos; at = text.find("record")) {
     text.replace(at, 6, "line");
@@ -136,10 +136,10 @@ TEST_CASE("history: lines, CRLF, EDN and a list on one line have one verdict in 
     std::set<int> statuses;
     const auto has_both = [&] { return statuses.contains(0) && statuses.contains(1); };
     for (int i = 0; i < 8 || (i < 100 && !has_both()); ++i) {
-      std::optional<Ran> first;
+      std::optional<ProgramResult> first;
       for (const std::string& form : forms_of(drawn_history(model, random))) {
         CAPTURE(form);
-        const Ran ran = checked(name, form, options);
+        const ProgramResult ran = checked(name, form, options);
         if (!first) first = ran;
         CHECK(ran.status == first->status);
         CHECK(in_lines(ran) == in_lines(*first));
@@ -315,7 +315,7 @@ TEST_CASE("history: --memory also counts what the judging takes") {
 #endif
 
 TEST_CASE("history: a check that takes long shows its progress on a terminal") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "{ echo '" + wrote_one +
       "'; until grep -qs 'records read' screen; do sleep 0.1; done; } | script -qfec \"'" +
       program + "' history check --model register <&3\" screen 3<&0 </dev/null");

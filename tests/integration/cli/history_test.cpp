@@ -14,7 +14,7 @@ namespace {
 
 void check_good(const std::string& model, const std::string& lines) {
   CAPTURE(lines);
-  const Ran ran = checked(model, history(lines));
+  const ProgramResult ran = checked(model, history(lines));
   CHECK(ran.status == 0);
   CHECK(ran.err.empty());
   CHECK(ran.out.starts_with("Linearizable: "));
@@ -22,7 +22,7 @@ void check_good(const std::string& model, const std::string& lines) {
 
 void check_bad(const std::string& model, const std::string& lines, const std::string& part) {
   CAPTURE(lines);
-  const Ran ran = checked(model, history(lines));
+  const ProgramResult ran = checked(model, history(lines));
   CAPTURE(ran.out);
   CHECK(ran.status == 1);
   CHECK(ran.err.empty());
@@ -117,7 +117,7 @@ TEST_CASE("history: an unknown outcome may be or not be, one that failed may not
 }
 
 TEST_CASE("history: a bad one shows the prefix, the operation and what ran beside it") {
-  const Ran ran = checked("register", history(stale));
+  const ProgramResult ran = checked("register", history(stale));
   CHECK(ran.out ==
         "NOT linearizable (model register): key \"x\"\n"
         "\n"
@@ -153,8 +153,8 @@ TEST_CASE(
     "history: standard input, with or without its name, and a pipe that ends without a newline") {
   const std::string lines = history("0 invoke read; 0 ok read - null");
   for (const std::string words : {"", "-"}) {
-    const Ran ran = run_shell("printf '%s' '" + lines.substr(0, lines.size() - 1) +
-                              "' | dsys history check --model register " + words);
+    const ProgramResult ran = run_shell("printf '%s' '" + lines.substr(0, lines.size() - 1) +
+                                        "' | dsys history check --model register " + words);
     CHECK(ran.status == 0);
     CHECK(has(ran.out, "Linearizable: 1 operation by 1 process on 1 object"));
   }
@@ -192,7 +192,7 @@ TEST_CASE("history: EDN, in lines, in a list, and in the folder of a test") {
   const std::string part = "nothing that began before line 7 wrote 9.";
   for (const std::string& text : {lin_kv, "[" + lin_kv + "]", "(" + lin_kv + ")\n"}) {
     CAPTURE(text);
-    const Ran ran = checked("kv", text);
+    const ProgramResult ran = checked("kv", text);
     CHECK(ran.status == 1);
     CHECK(has(ran.out, "NOT linearizable (model kv): key 7"));
     CHECK(has(joined(ran.out), part));
@@ -207,7 +207,7 @@ TEST_CASE("history: EDN, in lines, in a list, and in the folder of a test") {
 TEST_CASE("history: one JSON array, over any lines") {
   const std::string lines = history("0 invoke read; 0 ok read - 5");
   const std::size_t end = lines.find('\n');
-  const Ran ran = checked(
+  const ProgramResult ran = checked(
       "register", "\xEF\xBB\xBF[\n" + lines.substr(0, end) + ",\n" + lines.substr(end + 1) + "]");
   CHECK(ran.status == 1);
   CHECK(has(ran.out, "ends before line 3."));
@@ -222,7 +222,7 @@ TEST_CASE("history: a key may grow, and a semaphore has several holders") {
             R"(It needs the key to hold "ba", but the key holds "ab".)");
   const std::string two = "0 invoke acquire; 0 ok acquire; 1 invoke acquire; 1 ok acquire";
   CHECK(checked("semaphore", history(two), "--initial 2").status == 0);
-  const Ran one = checked("semaphore", history(two), "--initial 1");
+  const ProgramResult one = checked("semaphore", history(two), "--initial 1");
   CHECK(one.status == 1);
   CHECK(has(one.out, "It needs a free permit, but 1 of its 1 permits are held, by process 0."));
   check_refused(checked("semaphore", history(two)), "--initial is missing");
@@ -273,7 +273,7 @@ TEST_CASE("history: a counter and a bank") {
 }
 
 TEST_CASE("history: --json is one document") {
-  const Ran ran = checked("kv", history(stale), "--json");
+  const ProgramResult ran = checked("kv", history(stale), "--json");
   CHECK(ran.status == 1);
   const Json document = Json::parse(ran.out);
   REQUIRE(document.is_object());
@@ -380,11 +380,11 @@ TEST_CASE("history: a history with too many possible orders is given up in one l
 }
 
 TEST_CASE("history: the command says what it can do") {
-  const Ran alone = run_dsys("history");
+  const ProgramResult alone = run_dsys("history");
   CHECK(alone.status == 0);
   CHECK(has(alone.out, "dsys history check [FILE] --model NAME"));
   CHECK(run_dsys("history --help").out == alone.out);
-  const Ran help = run_dsys("history check --help");
+  const ProgramResult help = run_dsys("history check --help");
   CHECK(help.status == 0);
   for (const std::string part :
        {"cas-register", R"({"process":1,"type":"invoke")", "Exit status"}) {
@@ -415,7 +415,7 @@ std::string transaction(int process, const std::string& asked, const std::string
                      process, asked, type, given);
 }
 
-Ran judge_transactions(const std::string& text, const std::string& words) {
+ProgramResult judge_transactions(const std::string& text, const std::string& words) {
   return run_shell("cat >history <<'END'\n" + text + "END\ndsys history check history " + words);
 }
 
@@ -435,7 +435,8 @@ const std::string write_skew =
 TEST_CASE("transactions that nothing is wrong with") {
   const std::string good = transaction(1, R"([["append","x",1]])", R"([["append","x",1]])") +
                            transaction(2, R"([["r","x",null]])", R"([["r","x",[1]]])");
-  const Ran ran = judge_transactions(good, "--model list-append --level strict-serializable");
+  const ProgramResult ran =
+      judge_transactions(good, "--model list-append --level strict-serializable");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "Nothing rules out strict serializable"));
   CHECK(has(ran.out, "2 transactions by 2 processes: 2 ok"));
@@ -445,7 +446,7 @@ TEST_CASE("transactions that nothing is wrong with") {
 }
 
 TEST_CASE("write skew is told with the reason for each edge, and snapshot isolation allows it") {
-  const Ran ran = judge_transactions(write_skew, "--model list-append");
+  const ProgramResult ran = judge_transactions(write_skew, "--model list-append");
   CHECK(ran.status == 1);
   CHECK(has(ran.out, "NOT serializable (model list-append)"));
   CHECK(has(ran.out, "G2"));
@@ -482,11 +483,11 @@ TEST_CASE("registers: what single processes saw one after the other breaks stric
   const std::string read = transaction(2, R"([["r","x"]])", R"([["r","x",1]])");
   const std::string old_value = wrote("1") + wrote("2") + read;
   CHECK(judge_transactions(old_value, "--model rw-register").status == 0);
-  const Ran strict =
+  const ProgramResult strict =
       judge_transactions(old_value, "--model rw-register --level strict-serializable");
   CHECK(strict.status == 1);
   CHECK(has(strict.out, "T3 read x = 1, and did not see T2's write of 2 (rw)"));
-  const Ran twice = judge_transactions(wrote("1") + wrote("1"), "--model rw-register");
+  const ProgramResult twice = judge_transactions(wrote("1") + wrote("1"), "--model rw-register");
   CHECK(twice.status == 2);
   CHECK(has(twice.out, "Not decided: serializable"));
   CHECK(has(twice.out, "T1 and T2 both wrote 1 to x"));
@@ -494,7 +495,7 @@ TEST_CASE("registers: what single processes saw one after the other breaks stric
 
 TEST_CASE("what is no transaction is refused by its line") {
   const auto refused = [](const std::string& text, const std::string& part) {
-    const Ran ran = judge_transactions(text, "--model list-append");
+    const ProgramResult ran = judge_transactions(text, "--model list-append");
     CAPTURE(ran.err);
     CHECK(ran.status == 2);
     CHECK(std::count(ran.err.begin(), ran.err.end(), '\n') == 1);

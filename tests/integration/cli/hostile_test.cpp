@@ -40,7 +40,7 @@ TEST_CASE("lists in lists without end are refused in every file") {
 TEST_CASE("a folder where a file should be is told") {
   check_refused(run_shell("mkdir -p kit/dsys.json; dsys grade kit"),
                 "'kit': there is no dsys.json");
-  const Ran ran = run_shell("mkdir -p state/dsys/progress.json; dsys progress");
+  const ProgramResult ran = run_shell("mkdir -p state/dsys/progress.json; dsys progress");
   CHECK(ran.status == 0);
   CHECK(has(ran.err, "cannot be read: your progress is not kept"));
 }
@@ -49,15 +49,16 @@ TEST_CASE("who waits for a pipe into which nobody writes says so") {
   for (const std::string words :
        {"history check in --model kv", "hashring --keys in", "raft demo --replay in"}) {
     CAPTURE(words);
-    const Ran ran = run_shell("mkfifo in; dsys " + words +
-                              " 2>said & until grep -q 'waiting for what comes through the pipe' "
-                              "said; do sleep 0.1; done; echo x >in; wait; cat said");
+    const ProgramResult ran =
+        run_shell("mkfifo in; dsys " + words +
+                  " 2>said & until grep -q 'waiting for what comes through the pipe' "
+                  "said; do sleep 0.1; done; echo x >in; wait; cat said");
     CHECK(has(ran.out, "'in'"));
   }
 }
 
 TEST_CASE("who waits for progress that another program holds says so") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "dsys raft quiz --answers 1=3 >/dev/null; exec 3>state/dsys/progress.json.lock; flock 3; "
       "dsys raft quiz --answers 4=A 3>&- >scored 2>said & "
       "until grep -q 'waiting for another program' said; do sleep 0.1; done; "
@@ -68,10 +69,12 @@ TEST_CASE("who waits for progress that another program holds says so") {
 TEST_CASE("a file changes only once all has been said") {
   for (const std::string words : {"--scenario nosuch", "--replay kept"}) {
     CAPTURE(words);
-    const Ran ran = run_shell("echo old >kept; dsys raft demo --out kept " + words + "; cat kept");
+    const ProgramResult ran =
+        run_shell("echo old >kept; dsys raft demo --out kept " + words + "; cat kept");
     CHECK(ran.out == "old\n");
   }
-  const Ran ran = run_shell("echo old >kept; dsys raft demo --out kept; cat kept; ls -d *kept*");
+  const ProgramResult ran =
+      run_shell("echo old >kept; dsys raft demo --out kept; cat kept; ls -d *kept*");
   CHECK(has(ran.out, "Raft consensus"));
   CHECK(ran.out.ends_with("\nkept\n"));  // no draft beside it
 }
@@ -83,7 +86,7 @@ TEST_CASE("a report that cannot be written is told before the work, by its own n
 }
 
 TEST_CASE("a kit that does not build is told in every form") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "mkdir k; echo '{\"problem\":\"raft\",\"run\":[\"./x\"],\"build\":[[\"sh\",\"-c\",\"printf "
       "'\\''\\\\033[31ma slip'\\''; exit 1\"]]}' >k/dsys.json; "
       "dsys raft grade k --json --junit junit --gradescope scope; cat junit scope >&2");
@@ -96,16 +99,17 @@ TEST_CASE("a kit that does not build is told in every form") {
 }
 
 TEST_CASE("a JUnit report is XML whatever a program prints") {
-  const Ran ran = run_shell(answering("bad", R"(printf '{"\377\001\n')") +
-                            "dsys raft grade --stage 1 --exec 'sh bad' --junit junit >/dev/null; "
-                            "cat junit");
+  const ProgramResult ran =
+      run_shell(answering("bad", R"(printf '{"\377\001\n')") +
+                "dsys raft grade --stage 1 --exec 'sh bad' --junit junit >/dev/null; "
+                "cat junit");
   CHECK(has(ran.out, "<failure"));
   CHECK(has(ran.out, "{&quot;\uFFFD\\x01"));
   CHECK_FALSE(has(ran.out, "\377"));
 }
 
 TEST_CASE("a JUnit report has the attributes that the schemas of CI servers require") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("dsys raft grade --stage 1 --exec false --junit junit >told; cat junit");
   CHECK(has(ran.out, R"( errors="0" skipped="0" time=")"));
   CHECK(has(ran.out, R"( points" type="failed">)"));
@@ -113,7 +117,7 @@ TEST_CASE("a JUnit report has the attributes that the schemas of CI servers requ
 
 TEST_CASE("a member of an answer that the protocol does not know is left alone, and told once") {
   for (const std::string value : {"1", "123456789012345678901234567890", R"({"a":1,"a":2})"}) {
-    const Ran ran = run_shell(
+    const ProgramResult ran = run_shell(
         answering("node", R"(echo '{"effects":[{"note":"hello"}],"debug":)" + value + "}'") +
         "dsys raft demo --length 300ms --impl 'exec:sh node'");
     CHECK(ran.status == 0);
@@ -140,7 +144,7 @@ TEST_CASE("a locale is of UTF-8 however that is spelled") {
 TEST_CASE("the reference keeps its points with closed streams, and with few files to open") {
   CHECK(run_shell(quick + " <&-").out == "20 of 20 points\n");
   CHECK(run_shell("ulimit -n 128; " + quick + " --jobs 64").out == "20 of 20 points\n");
-  const Ran none =
+  const ProgramResult none =
       run_shell("ulimit -n 16; dsys raft grade --stage 1 --exec '" + program + " raft node'");
   CHECK(none.status == 3);
   CHECK(has(none.err, "not judged: no more files may be open"));
@@ -149,7 +153,7 @@ TEST_CASE("the reference keeps its points with closed streams, and with few file
 TEST_CASE("whatever ends dsys, nothing is left of a program") {
   for (const std::string signal : {"INT", "TERM", "HUP", "KILL"}) {
     CAPTURE(signal);
-    const Ran ran = run_shell(
+    const ProgramResult ran = run_shell(
         "echo 'read init; (setsid sleep 1000 & echo $! >left); mkfifo never; cat never' >bad; "
         "set -m; '" +  // its own path: of `dsys &` the shell would know only a shell
         program +
@@ -160,7 +164,7 @@ TEST_CASE("whatever ends dsys, nothing is left of a program") {
 }
 
 TEST_CASE("a client cannot speak as a server of the ensemble") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       answering("bad",
                 R"(echo '{"effects":[{"send":{"to":"s1","message":{"type":"NewLeader"}}}]}')") +
       "dsys zklock demo --impl 'exec:sh bad'");
@@ -169,7 +173,7 @@ TEST_CASE("a client cannot speak as a server of the ensemble") {
 }
 
 TEST_CASE("who says that it lost what it never had is judged") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       answering("bad",
                 R"(echo '{"effects":[{"emit":{"type":"Lost","lock":"job"}},{"send":{"to":"r1",)"
                 R"("message":{"type":"WriteRequest","call":1,"token":-1}}}]}')") +
@@ -192,8 +196,9 @@ TEST_CASE("an empty word is no option left out") {
 }
 
 TEST_CASE("a run that never comes to rest is not fine") {
-  const Ran ran = run_shell(  // in Python: a shell would take a minute for so many answers
-      R"(cat >bad <<'END'
+  const ProgramResult ran =
+      run_shell(  // in Python: a shell would take a minute for so many answers
+          R"(cat >bad <<'END'
 import sys
 input()
 print('{"effects":[]}', flush=True)

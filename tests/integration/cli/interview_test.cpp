@@ -20,13 +20,14 @@
 namespace dsys {
 namespace {
 
-Ran played(const std::string& script, const std::string& words, const std::string& then = "") {
+ProgramResult played(const std::string& script, const std::string& words,
+                     const std::string& then = "") {
   return run_shell(fmt::format("cat >mine <<'END'\n{}\nEND\ndsys {} --answers mine{}", script,
                                words, then.empty() ? "" : " >said; " + then));
 }
 
 Json record_of(const std::string& script, const std::string& words) {
-  const Ran ran = played(script, words + " --json");
+  const ProgramResult ran = played(script, words + " --json");
   CAPTURE(ran.err);
   REQUIRE(ran.status == 0);
   return Json::parse(ran.out);
@@ -92,8 +93,8 @@ void check_follow_ups(const interview::Question& question, const Json& noted,
 }
 
 // With all that is typed there at once; the screen has 60 columns.
-Ran at_terminal(const std::string& command, const std::string& typed) {
-  Ran ran = run_shell(fmt::format(
+ProgramResult at_terminal(const std::string& command, const std::string& typed) {
+  ProgramResult ran = run_shell(fmt::format(
       R"(printf '{}' | NO_COLOR=1 PAGER= script -qec "stty rows 24 cols 60; '{}' {}" /dev/null)",
       typed, program, command));
   std::erase(ran.out, '\r');
@@ -117,7 +118,7 @@ TEST_CASE("interview: a strong candidate has all points of each problem, and a w
     CHECK(weak["sounds_like"].is_null());
     REQUIRE(weak["next"].size() == 3);
     for (const Json& advice : weak["next"]) {
-      const Ran ran = run_shell(advice["command"].get<std::string>());
+      const ProgramResult ran = run_shell(advice["command"].get<std::string>());
       CHECK(ran.status ==
             (advice["what"] == "See it" && has(advice["command"].as_string(), " break ") ? 1 : 0));
     }
@@ -248,7 +249,7 @@ TEST_CASE("interview: ? is an answer at each prompt") {
   CHECK_FALSE(has(played("add ?", "cache interview --step picture").out, "Did you have that?"));
   for (const std::string cue : {"say", "add", "opinion", "step", "said", "wrong", "had"}) {
     CAPTURE(cue);
-    const Ran ran = played("said 1\n" + cue + " ?", "cache interview");
+    const ProgramResult ran = played("said 1\n" + cue + " ?", "cache interview");
     CHECK(has(ran.out, "The basis is not safe yet"));
     CHECK_FALSE(has(ran.out, "no answer here"));
   }
@@ -260,7 +261,7 @@ TEST_CASE("interview: q ends it at each prompt, and the parts before it are kept
     const bool is_late = cue == "step";
     const std::string script =
         fmt::format("said 1\n== {}\n{} q", is_late ? "A trace" : "Picture", cue);
-    const Ran ran = played(script, "cache interview");
+    const ProgramResult ran = played(script, "cache interview");
     CHECK(ran.status == 0);
     CHECK(has(ran.out, is_late ? "Not reached: A trace, Failures" : "Not reached: Picture, The"));
     CHECK(has(ran.out, "I say nothing about your level"));
@@ -308,7 +309,7 @@ TEST_CASE("interview: progress names a level that is not the usual one, and sing
 }
 
 TEST_CASE("interview: without a problem, the one is drawn that has waited longest") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "dsys queue read --section numbers >text; for i in 1 2 3; do "
       "dsys interview --step numbers --answers /dev/null --json | cut -d'\"' -f4; done");
   CHECK(ran.out == "queue\nhashring\ncache\n");
@@ -317,7 +318,7 @@ TEST_CASE("interview: without a problem, the one is drawn that has waited longes
 }
 
 TEST_CASE("interview: a pipe gets the sheet, which has all questions and changes no progress") {
-  const Ran ran = run_shell("echo 1 | dsys cache interview; ls state");
+  const ProgramResult ran = run_shell("echo 1 | dsys cache interview; ls state");
   CHECK(ran.out == run_dsys("cache interview --sheet").out);
   for (const char* part : {"[ ] 1  What happens on a miss?", "False  \"First remove the row",
                            "The mistake is in step", "Redis or memcached?", "[ ] 3"}) {
@@ -345,7 +346,7 @@ TEST_CASE("interview: --save adds to earlier notes, and leaves any other file al
   const std::string notes = played("say first", "cache interview --save notes", again).out;
   CHECK(notes.find("> first") < notes.find("> second"));
   CHECK(has(notes, "> second"));
-  const Ran other = played("say first", "cache interview --save mine", "cat mine");
+  const ProgramResult other = played("say first", "cache interview --save mine", "cat mine");
   CHECK(other.out == "say first\n");
   CHECK(has(other.err, "is not overwritten"));
 }
@@ -353,15 +354,15 @@ TEST_CASE("interview: --save adds to earlier notes, and leaves any other file al
 TEST_CASE("interview: --save has each part once, and has it before the interview ends") {
   const std::string notes = played("say first", "cache interview --save notes", "cat notes").out;
   CHECK(notes.find("notes of an interview") == notes.rfind("notes of an interview"));
-  const Ran cut = run_shell(
+  const ProgramResult cut = run_shell(
       "echo 'say first' | dsys cache interview --save notes --answers - >/dev/full; cat notes");
   CHECK(has(cut.err, "cannot be written"));
   CHECK(has(cut.out, "> first"));
 }
 
 TEST_CASE("interview: at a terminal a range is ticked, cursor keys are dropped, and quit ends") {
-  const Ran ran = at_terminal("cache interview --step picture --save /dev/stdout",
-                              R"(ab\033[D\033[1;5Dx\n\nn\n1-3 and 5\n\nquit\n)");
+  const ProgramResult ran = at_terminal("cache interview --step picture --save /dev/stdout",
+                                        R"(ab\033[D\033[1;5Dx\n\nn\n1-3 and 5\n\nquit\n)");
   CHECK(has(ran.out, "  > abx\n"));
   CHECK_FALSE(has(ran.out, "no answer here"));
   CHECK(has(ran.out, "said        What happens on a miss?"));
@@ -387,8 +388,9 @@ TEST_CASE("interview: wrong options and scripts are refused before anything is a
 }
 
 TEST_CASE("interview: at a terminal, what is no answer is asked again") {
-  const Ran ran = at_terminal("cache interview --step picture",
-                              R"(my notes\n\n\nN\nhalf a sentence 1\n9\n1, 2\n\n\ny\n?\nq\n)");
+  const ProgramResult ran =
+      at_terminal("cache interview --step picture",
+                  R"(my notes\n\n\nN\nhalf a sentence 1\n9\n1, 2\n\n\ny\n?\nq\n)");
   CHECK(ran.status == 0);
   const std::string screen = in_one_line(ran.out);
   CHECK(has(screen, "Please type y or n"));
@@ -401,7 +403,8 @@ TEST_CASE("interview: at a terminal, what is no answer is asked again") {
 TEST_CASE("interview: all fits 60 columns, with each command on one line") {
   for (const problem::Problem* const problem : interviewed_problems()) {
     for (const char* options : {"--answers /dev/null", "--sheet"}) {
-      const Ran ran = at_terminal(fmt::format("{} interview {}", problem->name, options), "");
+      const ProgramResult ran =
+          at_terminal(fmt::format("{} interview {}", problem->name, options), "");
       CHECK(has(ran.out, "-- Follow-ups "));
       std::istringstream lines(ran.out);
       for (std::string line; std::getline(lines, line);) {
@@ -414,7 +417,7 @@ TEST_CASE("interview: all fits 60 columns, with each command on one line") {
 }
 
 TEST_CASE("interview: the page on its order has each part with its minutes") {
-  const Ran ran = run_dsys("read interview");
+  const ProgramResult ran = run_dsys("read interview");
   CHECK(ran.status == 0);
   for (const interview::PartForm& form : interview::part_forms) {
     CHECK(has(in_one_line(ran.out), fmt::format("{}, {} minutes.", form.name, form.minutes)));

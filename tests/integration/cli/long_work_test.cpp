@@ -26,7 +26,7 @@ TEST_CASE("a trace is not kept while it is printed" * doctest::skip(is_sanitized
 }
 
 TEST_CASE("too little memory is not called an internal error" * doctest::skip(is_sanitized)) {
-  const Ran ran = run_shell("ulimit -d 8000; dsys lock check --explore storm --jobs 1");
+  const ProgramResult ran = run_shell("ulimit -d 8000; dsys lock check --explore storm --jobs 1");
   CHECK(ran.status == 3);
   CHECK(ran.err.starts_with("dsys: too little memory"));
 }
@@ -35,7 +35,8 @@ TEST_CASE("a long trace is the same in a file and in a pipe, and a file is whole
   const std::string demo = "dsys raft demo --trace json --length 10s";
   CHECK(run_shell(demo + " --out file; " + demo + " | cmp - file && ls file*").out == "file\n");
   CHECK(run_shell(demo + " --out /dev/stdout | cmp - <(" + demo + ")").status == 0);
-  const Ran cut = run_shell("echo old >file; ulimit -f 100; " + demo + " --out file; cat file*");
+  const ProgramResult cut =
+      run_shell("echo old >file; ulimit -f 100; " + demo + " --out file; cat file*");
   CHECK(cut.out == "old\n");
   CHECK(has(cut.err, "'file': cannot be written"));
 }
@@ -57,7 +58,7 @@ TEST_CASE("the time left of a check is that of all its scenarios, each by its si
 }
 
 TEST_CASE("a compiler may remove its temporary files when the grade is ended") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       R"(echo '{"problem":"raft","run":["x"],"build":[["sh","compiler"]]}' >dsys.json; )"
       R"(echo 'trap ": >tidied; exit" INT; exec 4<>silent 3>alive; read -r never <&4' >compiler; )"
       R"(mkfifo alive silent; ')" +

@@ -12,14 +12,14 @@ TEST_CASE("what clients saw of two-phase commit is serializable, and of a saga i
   CHECK(run_shell("dsys transactions history --fault '100ms crash n1' --fault '400ms restart n1'" +
                   judge)
             .status == 0);
-  const Ran saga = run_shell("dsys transactions history --protocol saga" + judge);
+  const ProgramResult saga = run_shell("dsys transactions history --protocol saga" + judge);
   CHECK(saga.status == 1);
   CHECK(has(saga.out, "NOT serializable"));
   check_refused(run_dsys("transactions history --fault '100ms crash n1'"), "has no answer");
 }
 
 TEST_CASE("any scenario is played by another protocol, and the command that it prints says so") {
-  const Ran ran = run_dsys("transactions demo blocking --protocol 3pc");
+  const ProgramResult ran = run_dsys("transactions demo blocking --protocol 3pc");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "leads those who live"));
   CHECK(has(ran.out, "--protocol 3pc --trace messages"));
@@ -47,7 +47,7 @@ TEST_CASE("the help of a problem lists its own verbs, and each has a help of its
 }
 
 TEST_CASE("a trace goes through a pipe into all policies") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("dsys cache trace zipf --requests 20000 --keys 1000 | dsys cache simulate -");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "20000 requests, all of them reads"));
@@ -55,13 +55,13 @@ TEST_CASE("a trace goes through a pipe into all policies") {
     CHECK(has(ran.out, part));
   }
   CHECK(run_shell("dsys cache trace loop --requests 3 --keys 2").out == "1\n2\n1\n");
-  const Ran json =
+  const ProgramResult json =
       run_shell("dsys cache trace mix --requests 5000 | dsys cache simulate - --json --size 100");
   CHECK(has(json.out, R"("capacity":100,"unit":"entries")"));
 }
 
 TEST_CASE("what becomes of records when a consumer dies depends on what it does first") {
-  const Ran ran = run_dsys("queue delivery");
+  const ProgramResult ran = run_dsys("queue delivery");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "at-most-once              1 lost         each once            1 lost\n"));
   CHECK(has(ran.out, "at-least-once          each once           1 twice         each once\n"));
@@ -73,18 +73,18 @@ TEST_CASE("what becomes of records when a consumer dies depends on what it does 
 
 TEST_CASE(
     "what is still in a log depends on how old records go, and so does where a group goes on") {
-  const Ran ran = run_dsys("queue retention");
+  const ProgramResult ran = run_dsys("queue retention");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "for 8 h                       10  10-14 | 15-19\n"));
   CHECK(has(ran.out, "the latest of each key         7  7 | 11 13-14 | 15-19\n"));
-  const Ran json = run_dsys("queue retention --json --hours 1 --committed 16");
+  const ProgramResult json = run_dsys("queue retention --json --hours 1 --committed 16");
   CHECK(has(json.out,
             R"({"keeps":"time","segments":[[15,16,17,18,19]],"log_start":15,"resumes_at":16})"));
   check_refused(run_dsys("queue retention --committed 21"), "--committed");
 }
 
 TEST_CASE("who waits for a write, and what can be lost, depends on who writes into the database") {
-  const Ran ran = run_dsys("cache writes");
+  const ProgramResult ran = run_dsys("cache writes");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "through              16ms            4ms                  none\n"));
   CHECK(has(ran.out, "behind                4ms            4ms               1 of 10\n"));
@@ -94,7 +94,7 @@ TEST_CASE("who waits for a write, and what can be lost, depends on who writes in
 }
 
 TEST_CASE("metrics are what Prometheus reads") {
-  const Ran ran = run_dsys("cache demo --metrics");
+  const ProgramResult ran = run_dsys("cache demo --metrics");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "# TYPE cache_hits_total counter\ncache_hits_total{cache=\"n1\"} 1\n"));
   CHECK(has(ran.out, "application_row_staleness_seconds_bucket{le=\"+Inf\"} 3\n"));

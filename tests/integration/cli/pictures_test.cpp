@@ -15,7 +15,7 @@ namespace {
 
 // The data of the page that these words write.
 Json album_written_by(const std::string& words) {
-  const Ran ran = run_shell("dsys " + words + " --html page.html >said; cat page.html");
+  const ProgramResult ran = run_shell("dsys " + words + " --html page.html >said; cat page.html");
   CAPTURE(ran.err);
   const std::string mark = R"(type="application/json">)";
   const std::size_t begin = ran.out.find(mark);
@@ -25,7 +25,7 @@ Json album_written_by(const std::string& words) {
 }
 
 TEST_CASE("picture: the README's is what the program draws today") {
-  const Ran ran = run_shell("dsys lock break no-fencing --svg it.svg >said; cat it.svg");
+  const ProgramResult ran = run_shell("dsys lock break no-fencing --svg it.svg >said; cat it.svg");
   INFO("dsys lock break no-fencing --svg common/visualizer/picture.svg draws it anew");
   CHECK(ran.out == read_file(std::string(source_folder) + "/common/visualizer/picture.svg"));
 }
@@ -120,7 +120,8 @@ TEST_CASE("picture: a grade's page has each loss, with the reference beside it")
 }
 
 TEST_CASE("picture: a diagram is all that check prints") {
-  const Ran ran = run_dsys("raft check --impl flaw:commit-old-term --explore figure-8 --mermaid");
+  const ProgramResult ran =
+      run_dsys("raft check --impl flaw:commit-old-term --explore figure-8 --mermaid");
   CHECK(ran.status == 1);
   CHECK(ran.out.starts_with("sequenceDiagram\n"));
   CHECK(has(ran.out, "RF-S4 Leader Completeness is broken"));

@@ -86,7 +86,7 @@ TEST_CASE("plan: the last interview is about the weakest problem, else about a p
 }
 
 TEST_CASE("plan: what was met is not said to have no time, and spare minutes go to a quiz") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("dsys cache interview --step picture --answers /dev/null >said; dsys plan 1");
   CHECK(has(ran.out, "There is no time for loadbalancer,"));
   CHECK(has(planned_after("true", "3"), "dsys hashring quiz --count 5\n"));
@@ -119,7 +119,7 @@ TEST_CASE("plan: the list says where to begin, and how long each takes") {
 }
 
 TEST_CASE("cards: each has four fields, a front of its own, and HTML only of ours") {
-  const Ran ran = run_shell("dsys quiz --anki deck.txt >&2; cat deck.txt");
+  const ProgramResult ran = run_shell("dsys quiz --anki deck.txt >&2; cat deck.txt");
   CHECK(ran.out.starts_with("#separator:Tab\n#html:true\n"));
   std::istringstream lines(ran.out);
   std::set<std::string> fronts;
@@ -146,9 +146,10 @@ TEST_CASE("cards: of one problem they are its quiz, and the follow-ups of readin
 }
 
 TEST_CASE("cards: an empty file and an earlier deck are replaced, and no other file is") {
-  const Ran again = run_shell(": >deck; dsys cache quiz --anki deck && dsys raft quiz --anki deck");
+  const ProgramResult again =
+      run_shell(": >deck; dsys cache quiz --anki deck && dsys raft quiz --anki deck");
   CHECK(again.status == 0);
-  const Ran other = run_shell("echo mine >notes; dsys quiz --anki notes; cat notes");
+  const ProgramResult other = run_shell("echo mine >notes; dsys quiz --anki notes; cat notes");
   CHECK(other.out == "mine\n");
   CHECK(has(other.err, "is not overwritten"));
 }

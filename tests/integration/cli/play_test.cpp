@@ -31,7 +31,7 @@ std::string numbers_of_choices(const std::string& game, const std::vector<std::s
   return numbers;
 }
 
-Ran game_played(const std::string& game, const std::string& typed) {
+ProgramResult game_played(const std::string& game, const std::string& typed) {
   return run_shell("printf '" + typed + "' | dsys " + game);
 }
 
@@ -43,7 +43,7 @@ TEST_CASE("play: figure 8 is found by hand in 11 choices, and the last line repl
        "n1 hears that n3 has the log up to index 2", "n2 hears from n3 that it could win",
        "n3 is asked by n2 for a vote", "n2 gets the vote of n3", "n1 gets 1 entry from n2",
        "n2 gets a refusal from n1"});
-  const Ran ran =
+  const ProgramResult ran =
       game_played(figure_8_game + " --save way.json && exit; dsys raft demo --replay way.json",
                   numbers + "\\n");
   CHECK(ran.status == 1);
@@ -51,14 +51,15 @@ TEST_CASE("play: figure 8 is found by hand in 11 choices, and the last line repl
   CHECK(has(ran.out, "You broke it in 11 moves; par is 11."));
   CHECK(has(ran.out, "The mistake shows at move 6: n1 commits up to index 2"));
   CHECK(has(ran.out, "RF-S4 Leader Completeness, at step 11"));
-  const Ran again = run_shell("dsys " + figure_8_game + " --choices " + numbers +
-                              " | sed -n '/^Replay: /,$p' | sed 's/^Replay: //' >again; . ./again");
+  const ProgramResult again =
+      run_shell("dsys " + figure_8_game + " --choices " + numbers +
+                " | sed -n '/^Replay: /,$p' | sed 's/^Replay: //' >again; . ./again");
   CHECK(again.status == 1);
   CHECK(has(again.out, "You broke it in 11 moves"));
 }
 
 TEST_CASE("play: u takes back, and the choices are those of before") {
-  const Ran ran = game_played("raft play", R"(u\n2\n1\nu\nu\n3\n)");
+  const ProgramResult ran = game_played("raft play", R"(u\n2\n1\nu\nu\n3\n)");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "There is nothing to take back."));
   CHECK(ran.out.ends_with("Replay: dsys raft play elections --choices 3\n"));
@@ -93,7 +94,7 @@ echo s | dsys raft play --exec 'sh node')")
 }
 
 TEST_CASE("play: a program that fails has not been broken, and its last words keep their lines") {
-  const Ran ran = run_shell(R"(cat >node <<'END'
+  const ProgramResult ran = run_shell(R"(cat >node <<'END'
 read -r line; echo '{"effects":[]}'
 while read -r line; do
   case $line in *'"event":"timer"'*) printf 'Traceback:\n    1/0\n' >&2; exit 1;; esac
@@ -197,7 +198,7 @@ TEST_CASE("play: what cannot be played says what can") {
   check_refused(run_dsys("raft play --any-fault --save it"), "leave out --any-fault");
   check_refused(run_dsys("cache play --break stampede"), "`dsys cache break stampede --html FILE`");
   check_refused(run_dsys("raft play --save --json"), "such as way.json");
-  const Ran endless = run_shell("yes what | dsys raft play");
+  const ProgramResult endless = run_shell("yes what | dsys raft play");
   CHECK(endless.status == 0);
   CHECK(has(endless.out, "'what' is no choice"));
 }

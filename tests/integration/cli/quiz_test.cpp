@@ -23,7 +23,7 @@ const std::string raft_key =
 }  // namespace
 
 TEST_CASE("only the given answers are judged, with explanation, source and what to read again") {
-  const Ran ran = run_dsys("raft quiz --answers 1=3.0,3=b");
+  const ProgramResult ran = run_dsys("raft quiz --answers 1=3.0,3=b");
   CHECK(ran.status == 0);
   CHECK(count_of(ran.out, "Your answer:") == 2);
   CHECK(count_of(ran.out, "  Right.\n") == 1);
@@ -35,7 +35,7 @@ TEST_CASE("only the given answers are judged, with explanation, source and what 
 }
 
 TEST_CASE("a full score leaves nothing to read again") {
-  const Ran ran = run_dsys("raft quiz --answers " + raft_key);
+  const ProgramResult ran = run_dsys("raft quiz --answers " + raft_key);
   CHECK(has(ran.out, "Score: 18 of 18\n"));
   CHECK_FALSE(has(ran.out, "Read again"));
   CHECK(has(run_dsys("hashring quiz --answers 1=80%,6=7.49").out, "Score: 2 of 2\n"));
@@ -55,7 +55,7 @@ TEST_CASE("what to read again can be read") {
 }
 
 TEST_CASE("answers come from a file too") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       R"(echo '{"1": "3", "2": 2, "3": "B"}' >my.json; dsys raft quiz --answers my.json)");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "Score: 2 of 3\n"));
@@ -63,7 +63,7 @@ TEST_CASE("answers come from a file too") {
 }
 
 TEST_CASE("a quiz as JSON is one document") {
-  const Ran ran = run_dsys("raft quiz --answers 3=B,1=3 --json");
+  const ProgramResult ran = run_dsys("raft quiz --answers 3=B,1=3 --json");
   const Json document = Json::parse(ran.out);
   REQUIRE(document.is_object());
   CHECK(document["problem"] == "raft");
@@ -82,7 +82,7 @@ TEST_CASE("a quiz as JSON is one document") {
 }
 
 TEST_CASE("a pipe answers line by line, and its end is the end of the quiz") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("printf 'b\\nA\\n' | dsys raft quiz --seed 1");  // question 18 comes first
   CHECK(ran.status == 0);
   CHECK(ran.err.empty());
@@ -97,7 +97,8 @@ TEST_CASE("a pipe answers line by line, and its end is the end of the quiz") {
 }
 
 TEST_CASE("what cannot be an answer is asked again, and q ends the quiz") {
-  const Ran ran = run_shell(R"(printf 'E\n\n3\n\001\nB\nq\nB\n' | dsys raft quiz --seed 1)");
+  const ProgramResult ran =
+      run_shell(R"(printf 'E\n\n3\n\001\nB\nq\nB\n' | dsys raft quiz --seed 1)");
   CHECK(ran.status == 0);
   CHECK(count_of(ran.out, "type a letter from A to D, ? if you do not") == 4);
   CHECK(has(ran.out, "'E' is no answer"));
@@ -108,7 +109,8 @@ TEST_CASE("what cannot be an answer is asked again, and q ends the quiz") {
 }
 
 TEST_CASE("who does not know may say so, is told the answer, and is asked again first") {
-  const Ran ran = run_shell(R"(printf '%s\n' '?' "I don't know" | dsys raft quiz --seed 1)");
+  const ProgramResult ran =
+      run_shell(R"(printf '%s\n' '?' "I don't know" | dsys raft quiz --seed 1)");
   CHECK(count_of(ran.out, "  Good that you say so. The answer is ") == 2);
   CHECK(has(ran.out, "Score: 0 of 2\n"));
   CHECK(has(ran.out, "Read again:"));
@@ -120,7 +122,7 @@ TEST_CASE("who does not know may say so, is told the answer, and is asked again 
 }
 
 TEST_CASE("a pipe that never has an answer ends the quiz") {
-  const Ran ran = run_shell("yes | dsys raft quiz --seed 1");
+  const ProgramResult ran = run_shell("yes | dsys raft quiz --seed 1");
   CHECK(ran.status == 2);
   CHECK(
       has(ran.err, "question 18: 100 lines came that cannot answer it; it takes a letter from A"));
@@ -128,7 +130,7 @@ TEST_CASE("a pipe that never has an answer ends the quiz") {
 
 TEST_CASE("each answer counts, however the quiz ends, and the latest to a question") {
   const auto score_after = [](const std::string& words) {
-    const Ran ran = run_shell("{ " + words + "; } >/dev/null; dsys progress --json");
+    const ProgramResult ran = run_shell("{ " + words + "; } >/dev/null; dsys progress --json");
     const Json document = Json::parse(ran.out);
     for (const Json& one : document["problems"]) {
       if (one["name"] == "raft") return one["quiz"];
@@ -142,7 +144,7 @@ TEST_CASE("each answer counts, however the quiz ends, and the latest to a questi
 }
 
 TEST_CASE("Ctrl-C ends the quiz with its score") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("mkfifo in; '" + program +
                 "' raft quiz --seed 1 <in >said & exec 3>in; echo b >&3; "
                 "until grep -q '2 of 18' said; do sleep 0.05; done; "
@@ -152,23 +154,24 @@ TEST_CASE("Ctrl-C ends the quiz with its score") {
 }
 
 TEST_CASE("without a seed, what was wrong is asked first, and what was right last") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("dsys raft quiz --answers 7=1,8=B >/dev/null; dsys raft quiz --count 1");
   CHECK(has(ran.out, "1 of 1  question 7\n"));
-  const Ran all = run_shell("dsys raft quiz --answers " + raft_key.substr(0, raft_key.rfind(',')) +
-                            " >/dev/null; dsys raft quiz --count 1");
+  const ProgramResult all =
+      run_shell("dsys raft quiz --answers " + raft_key.substr(0, raft_key.rfind(',')) +
+                " >/dev/null; dsys raft quiz --count 1");
   CHECK(has(all.out, "1 of 1  question 18\n"));
 }
 
 TEST_CASE("the order comes from the seed, and the count from --count") {
   CHECK(run_dsys("raft quiz --seed 1").out != run_dsys("raft quiz --seed 2").out);
-  const Ran two = run_shell("yes b | head -n 50 | dsys hashring quiz --count 2 --seed 5");
+  const ProgramResult two = run_shell("yes b | head -n 50 | dsys hashring quiz --count 2 --seed 5");
   CHECK(has(two.out, "2 questions, in the order of seed 5."));
   CHECK_FALSE(has(two.out, "3 of"));
 }
 
 TEST_CASE("--list prints all questions and no answer") {
-  const Ran ran = run_dsys("raft quiz --list");
+  const ProgramResult ran = run_dsys("raft quiz --list");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "\nquestion 15\n"));
   CHECK_FALSE(has(ran.out, "Source:"));
@@ -177,7 +180,7 @@ TEST_CASE("--list prints all questions and no answer") {
 }
 
 TEST_CASE("the mixed quiz asks about all problems and tells their scores apart") {
-  const Ran given = run_dsys("quiz --answers raft.1=3,raft.3=B,hashring.15=16384");
+  const ProgramResult given = run_dsys("quiz --answers raft.1=3,raft.3=B,hashring.15=16384");
   CHECK(has(given.out, "Score: 2 of 3 (hashring 1 of 1, raft 1 of 2)\n"));
   CHECK(has(given.out, "question raft.3\n"));
   const Json document = Json::parse(run_dsys("quiz --answers raft.1=3,hashring.15=1 --json").out);

@@ -20,13 +20,14 @@ namespace dsys {
 namespace {
 
 // In a folder of its own, in which day.txt has this text, as printf reads it.
-Ran with_day(const std::string& text, const std::string& command) {
+ProgramResult with_day(const std::string& text, const std::string& command) {
   return run_shell("printf '" + text + "' >day.txt && " + command);
 }
 
 void check_line_refused(const std::string& line, std::string_view complaint) {
   CAPTURE(line);
-  const Ran ran = with_day("scenario day: bad\n\n  " + line, "dsys cap demo --scenario day.txt");
+  const ProgramResult ran =
+      with_day("scenario day: bad\n\n  " + line, "dsys cap demo --scenario day.txt");
   check_refused(ran, "day.txt:3: ");
   check_refused(ran, complaint);
 }
@@ -42,7 +43,7 @@ TEST_CASE("the help on scenarios fits a screen, and its example runs and is answ
   const std::string help = run_dsys("help scenarios").out;
   CHECK(std::count(help.begin(), help.end(), '\n') < 24);
   for (const auto line : pieces_between(help, '\n')) CHECK(terminal::columns_of(line) <= 80);
-  const Ran ran = with_day(
+  const ProgramResult ran = with_day(
       "", "dsys help scenarios | sed -n '/^  scenario/,/^$/p' >day.txt && dsys raft demo day.txt");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "; 41 were served"));
@@ -78,17 +79,18 @@ TEST_CASE("a scenario's file gives the same events however an editor has saved i
 
 TEST_CASE("what check finds in a scenario's file is replayed from that file") {
   CHECK(with_day(stale_read, "dsys cap check day.txt --seeds 3").status == 0);
-  const Ran found = with_day(stale_read,
-                             "mv day.txt 'a b' && dsys cap check --scenario 'a b' --seeds 3 --impl "
-                             "flaw:no-writeback --json");
+  const ProgramResult found =
+      with_day(stale_read,
+               "mv day.txt 'a b' && dsys cap check --scenario 'a b' --seeds 3 --impl "
+               "flaw:no-writeback --json");
   const std::string replay = Json::parse(found.out)["scenarios"][0]["shrunk"]["replay"].as_string();
-  const Ran again = with_day(stale_read, "mv day.txt 'a b' && " + replay);
+  const ProgramResult again = with_day(stale_read, "mv day.txt 'a b' && " + replay);
   CHECK(again.status == 1);
   CHECK(has(again.out, "BROKEN"));
 }
 
 TEST_CASE("an answer counts events, and picks from the first and the last") {
-  const Ran ran = with_day(
+  const ProgramResult ran = with_day(
       "scenario day\nrun delay=2ms\nclient [(n1 put x 4) (n2 put x 5)]\nanswer {count emits "
       "Requested value>=5} "
       "{first value emits Requested} {last node receives Request} {first time c1 sends Request}. "
@@ -171,12 +173,12 @@ TEST_CASE("a step of a scenario's file that never comes is named") {
 
 TEST_CASE(
     "the demo of a file shows a grade's witnesses, what is not judged, and a failing reference") {
-  const Ran fine =
+  const ProgramResult fine =
       with_day("scenario day\njudge CP-L2\ncrowd 2", "dsys cap demo day.txt --verdicts");
   CHECK(has(fine.out, "CP-W1"));
   CHECK(has(fine.out, "names them: CP-L1, CP-L3"));
   CHECK_FALSE(has(fine.out, "The reference itself fails"));
-  const Ran unfair =
+  const ProgramResult unfair =
       with_day("scenario day\nrun 20s delay=2s\njudge RF-L1", "dsys raft demo day.txt");
   CHECK(has(unfair.out, "The reference itself fails"));
 }

@@ -28,7 +28,7 @@ TEST_CASE("the list names all ten problems and says which are here") {
 }
 
 TEST_CASE("the default demo fits a screen or two and ends with its verdicts and the next command") {
-  const Ran ran = run_dsys("raft");
+  const ProgramResult ran = run_dsys("raft");
   CHECK(ran.status == 0);
   CHECK(ran.out == run_dsys("raft demo").out);
   CHECK(lines_of(ran.out) <= 70);
@@ -46,7 +46,7 @@ TEST_CASE("the default demo fits a screen or two and ends with its verdicts and 
 TEST_CASE("a pipe gets neither colour nor box characters") {
   for (const char* words :
        {"", "raft demo", "raft break", "raft list", "raft demo --lanes --trace messages"}) {
-    const Ran ran = run_dsys(words);
+    const ProgramResult ran = run_dsys(words);
     CAPTURE(words);
     CHECK(ran.out.find('\033') == std::string::npos);
     CHECK(std::all_of(ran.out.begin(), ran.out.end(),
@@ -55,7 +55,7 @@ TEST_CASE("a pipe gets neither colour nor box characters") {
 }
 
 TEST_CASE("break shows the violation, and the reference beside it, and ends with status 1") {
-  const Ran ran = run_dsys("raft break commit-old-term --schedule");
+  const ProgramResult ran = run_dsys("raft break commit-old-term --schedule");
   CHECK(ran.status == 1);
   CHECK(ran.out.find("BROKEN    RF-S5") != std::string::npos);
   CHECK(ran.out.find("The reference under the same schedule") != std::string::npos);
@@ -64,7 +64,7 @@ TEST_CASE("break shows the violation, and the reference beside it, and ends with
 }
 
 TEST_CASE("the story of a flaw has lanes too, with its arrows, crashes and mistake") {
-  const Ran ran = run_dsys("raft break commit-old-term --lanes");
+  const ProgramResult ran = run_dsys("raft break commit-old-term --lanes");
   CAPTURE(ran.out);
   for (const char* const part : {"n1 n2 n3", "-->", " x ", "\n> ", "The mistake: "}) {
     CHECK(has(ran.out, part));
@@ -124,22 +124,22 @@ TEST_CASE("faults from the command line strike, whether by time, by event or by 
         std::string::npos);
   CHECK(run_dsys("raft demo --fault 'when n2 emits Applied index>=3 pause n2'")
             .out.find("n2 pauses") != std::string::npos);
-  const Ran random = run_dsys("raft demo --fault 'random 3' --seed 4");
+  const ProgramResult random = run_dsys("raft demo --fault 'random 3' --seed 4");
   CHECK(random.out.find("Drawn from the seed:") != std::string::npos);
   CHECK(random.out == run_dsys("raft demo --fault 'random 3' --seed 4").out);
   // Where nobody is under test they strike those who work.
-  const Ran given = run_dsys("queue demo --scenario visibility --fault 'random 2 crash'");
+  const ProgramResult given = run_dsys("queue demo --scenario visibility --fault 'random 2 crash'");
   CHECK(given.out.find("crash w1\n") != std::string::npos);
 }
 
 TEST_CASE("a demo says what its nodes were given, whatever is shown of the run") {
   CHECK(run_dsys("raft demo --trace none").out.find("Election timeout") != std::string::npos);
-  const Ran beside = run_dsys("queue demo --scenario visibility");
+  const ProgramResult beside = run_dsys("queue demo --scenario visibility");
   CHECK(beside.out.find("those that are under test") == std::string::npos);
 }
 
 TEST_CASE("a demo goes to a file as it goes to a pipe") {
-  const Ran ran = run_shell("dsys raft demo --out trace.txt && cat trace.txt");
+  const ProgramResult ran = run_shell("dsys raft demo --out trace.txt && cat trace.txt");
   CHECK(ran.out == run_dsys("raft demo").out);
 }
 
@@ -147,7 +147,7 @@ TEST_CASE("help and version are answered on standard output") {
   for (const char* words : {"--help", "--version", "raft --help", "raft demo --help",
                             "raft break --help", "raft check --help"}) {
     CAPTURE(words);
-    const Ran ran = run_dsys(words);
+    const ProgramResult ran = run_dsys(words);
     CHECK(ran.status == 0);
     CHECK_FALSE(ran.out.empty());
     CHECK(ran.err.empty());
@@ -168,7 +168,7 @@ TEST_CASE("each reading is inside the program, with all its heads") {
 TEST_CASE("a reading in a pipe is plain text of 80 columns") {
   for (const std::string problem : {"raft", "hashring"}) {
     CAPTURE(problem);
-    const Ran ran = run_dsys(problem + " read");
+    const ProgramResult ran = run_dsys(problem + " read");
     CHECK(ran.status == 0);
     CHECK(ran.out.find("<!--") == std::string::npos);
     CHECK(ran.out.find("|---|") == std::string::npos);
@@ -185,7 +185,7 @@ TEST_CASE("a reading in a pipe is plain text of 80 columns") {
 }
 
 TEST_CASE("a section is found by the start of its head, and ends before the next") {
-  const Ran ran = run_dsys("raft read --section TRADE");
+  const ProgramResult ran = run_dsys("raft read --section TRADE");
   CHECK(ran.status == 0);
   CHECK(ran.out.starts_with("## Trade-offs\n\n- Strong leader."));
   CHECK(ran.out.find("## Follow-ups") == std::string::npos);
@@ -193,7 +193,7 @@ TEST_CASE("a section is found by the start of its head, and ends before the next
 }
 
 TEST_CASE("a section that is not there is one line with those that are, and status 2") {
-  const Ran ran = run_dsys("raft read --section nowhere");
+  const ProgramResult ran = run_dsys("raft read --section nowhere");
   CHECK(ran.status == 2);
   CHECK(ran.out.empty());
   CHECK(lines_of(ran.err) == 1);
@@ -210,7 +210,7 @@ TEST_CASE("on a screen a long reading goes through the pager, and is shown if th
                      "'; script -qec \"stty rows 20 cols 80; " + program + " " + words +
                      "\" /dev/null; status=$?; cat paged; exit $status");
   };
-  const Ran paged = on_screen("raft read", "cat >paged");
+  const ProgramResult paged = on_screen("raft read", "cat >paged");
   CHECK(paged.status == 0);
   CHECK(paged.out.find("\033[1mQuestion\033[0m\n\033[1m────────") != std::string::npos);
   CHECK(on_screen("raft read --section question", "cat >paged").err.find("paged") !=
@@ -219,17 +219,17 @@ TEST_CASE("on a screen a long reading goes through the pager, and is shown if th
         std::string::npos);
   for (const std::string pager : {"no-such-pager", ""}) {
     CAPTURE(pager);
-    const Ran shown = on_screen("raft read", pager);
+    const ProgramResult shown = on_screen("raft read", pager);
     CHECK(shown.out.find("Sources and departures") != std::string::npos);
   }
-  const Ran left_early = on_screen("raft read", "head -c 1 >paged");
+  const ProgramResult left_early = on_screen("raft read", "head -c 1 >paged");
   CHECK(left_early.status == 0);
   CHECK(left_early.out == "\033");
 }
 
 TEST_CASE("what the pager has shown counts as read, and no more") {
   const auto read_with = [](const std::string& pager) {
-    const Ran ran =
+    const ProgramResult ran =
         run_shell("export TERM=xterm PAGER='" + pager + "'; script -qec \"stty rows 20 cols 80; " +
                   program + " raft read\" /dev/null >/dev/null; dsys progress");
     return ran.out.substr(ran.out.find("raft"), 60);
@@ -239,7 +239,7 @@ TEST_CASE("what the pager has shown counts as read, and no more") {
 }
 
 TEST_CASE("the ring is drawn for any number of nodes, and looked at as JSON") {
-  const Ran five = run_dsys("hashring --nodes 5");
+  const ProgramResult five = run_dsys("hashring --nodes 5");
   CHECK(five.status == 0);
   CHECK(lines_of(five.out) <= 60);
   for (const char* part : {"theory", "server6", "modulo", "replicas"}) {

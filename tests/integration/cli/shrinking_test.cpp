@@ -27,12 +27,12 @@ Json checked(const std::string& options) {
 
 TEST_CASE("check shrinks what it finds, and its command runs exactly that in a shell") {
   const std::string words = "raft check --scenario double-vote --impl flaw:no-voted-for --seeds 3";
-  const Ran ran = run_dsys(words);
+  const ProgramResult ran = run_dsys(words);
   CHECK(ran.status == 1);
   CHECK(has(ran.out, "Shrunk from 1202 events and 13 faults to 95 events and 6 faults."));
   const Json shrunk =
       checked("--scenario double-vote --impl flaw:no-voted-for --seeds 3")["shrunk"];
-  const Ran replayed = run_shell(command_after(ran.out, "Run it: ") + " --json");
+  const ProgramResult replayed = run_shell(command_after(ran.out, "Run it: ") + " --json");
   CHECK(replayed.status == 1);
   const Json replay = Json::parse(replayed.out);
   CHECK(replay["events"] == shrunk["events"]);
@@ -56,7 +56,7 @@ TEST_CASE("the shrunk run does not depend on the jobs, and the command in the JS
   CHECK(shrunk["from"]["events"] > shrunk["events"]);
   CHECK(shrunk["from"]["faults"] > shrunk["faults"]);
   CHECK(shrunk["without"] == Json::array({"c1"}));
-  const Ran replayed = run_shell(shrunk["replay"].as_string() + " --json");
+  const ProgramResult replayed = run_shell(shrunk["replay"].as_string() + " --json");
   CHECK(Json::parse(replayed.out)["events"] == shrunk["events"]);
 }
 
@@ -68,7 +68,7 @@ TEST_CASE("random faults of the command line are shrunk to those that matter") {
   const Json& shrunk = one["shrunk"];
   CHECK(shrunk["from"]["faults"] == 20);  // nine and their remedies, and two of the script
   CHECK(shrunk["faults"] < 8);
-  const Ran replayed = run_shell(shrunk["replay"].as_string() + " --json");
+  const ProgramResult replayed = run_shell(shrunk["replay"].as_string() + " --json");
   CHECK(Json::parse(replayed.out)["events"] == shrunk["events"]);
 }
 
@@ -79,19 +79,20 @@ TEST_CASE("without a violation nothing is said of shrinking, nor of what is as s
   const std::size_t begin = replay.find("--length");
   const std::string smallest = options + replay.substr(begin, replay.find(" --trace") - begin);
   CHECK(checked(smallest)["shrunk"] == nullptr);
-  const Ran ran = run_dsys("raft check " + smallest);
+  const ProgramResult ran = run_dsys("raft check " + smallest);
   CHECK(ran.status == 1);
   CHECK_FALSE(has(ran.out, "Shrunk"));
   CHECK(has(ran.out, "Run it: dsys raft demo --scenario double-vote --seed 1"));
 }
 
 TEST_CASE("a script from the command line takes the place of the scenario's") {
-  const Ran none = run_dsys("raft demo --script none");
+  const ProgramResult none = run_dsys("raft demo --script none");
   CHECK(none.status == 0);
   CHECK(has(none.out, "Instead of its script: nothing."));
   CHECK_FALSE(has(none.out, "n5 crashes"));
   CHECK(has(none.out, "--script none"));
-  const Ran two = run_dsys("raft demo --script '300ms crash leader' --script 'after 1s restart *'");
+  const ProgramResult two =
+      run_dsys("raft demo --script '300ms crash leader' --script 'after 1s restart *'");
   CHECK(has(two.out, "Instead of its script: 300ms crash leader; after 1s restart *."));
   CHECK(has(two.out, "300ms  --  n5 crashes"));
   CHECK(has(two.out, "--script \"300ms crash leader\""));
@@ -108,7 +109,7 @@ TEST_CASE("a client that is left out takes no part, and the chance of the others
   const std::string nobody = " | grep -v c2 | grep -E '^ +[0-9.]+ms'";
   CHECK(run_shell("dsys " + words + nobody).out ==
         run_shell("dsys " + words + " --without c2" + nobody).out);
-  const Ran ran = run_dsys("raft demo --scenario partition --without c2 --trace all");
+  const ProgramResult ran = run_dsys("raft demo --scenario partition --without c2 --trace all");
   CHECK(has(ran.out, "Without c2."));
   CHECK_FALSE(has(ran.out, "  c2  "));
   CHECK(run_dsys("raft demo --without c1 --fault '1s crash c1' --fault '2s restart c1'").status ==

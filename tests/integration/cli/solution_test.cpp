@@ -14,7 +14,7 @@ namespace dsys {
 
 TEST_CASE("a solution is shown after 100 points, by the command that the grade names") {
   check_refused(run_dsys("hashring solution"), "you have no grade yet; --anyway");
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("dsys hashring start k >/dev/null; echo '" + program + R"( hashring node' >k/mine
 sed -i 's/"python3","node.py"/"sh","mine"/' k/dsys.json
 dsys hashring grade k --stage 1 | grep solution; dsys hashring solution k
@@ -37,8 +37,8 @@ TEST_CASE("every handler of every kit is found, in the kit and in each solution"
       const std::string language = folder.path().filename().string();
       CAPTURE(name);
       CAPTURE(language);
-      const Ran ran = run_shell("dsys " + name + " start k --lang " + language +
-                                " >/dev/null; dsys " + name + " solution k --anyway");
+      const ProgramResult ran = run_shell("dsys " + name + " start k --lang " + language +
+                                          " >/dev/null; dsys " + name + " solution k --anyway");
       CHECK(has(ran.out, "a solution in " + language));
       CHECK_FALSE(has(ran.out, "Yours\n  (no function"));
       CHECK_FALSE(has(ran.out, "(no function of this name)"));
@@ -60,7 +60,7 @@ TEST_CASE("work that the solution does under another name is shown where it is d
 }
 
 TEST_CASE("where there is no solution in the learner's language, Python's is shown") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell(R"(mkdir k; cd k; echo '{"problem":"cap","run":["./node"]}' >dsys.json; )"
                 "dsys cap solution --anyway --handler query");
   CHECK(has(ran.out, "There is none in your language: this is the one in python."));
@@ -69,7 +69,7 @@ TEST_CASE("where there is no solution in the learner's language, Python's is sho
 }
 
 TEST_CASE("on a wide screen the two stand side by side") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "dsys cap start k >/dev/null; script -qec \"stty cols 160 rows 200; NO_COLOR=1 LC_ALL=C '" +
       program + "' cap solution k --anyway --handler Query\" /dev/null | tr -s ' '");
   CHECK(has(ran.out, "Yours | The reference's"));

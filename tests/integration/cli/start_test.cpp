@@ -144,8 +144,8 @@ TEST_CASE("start writes a kit in each language, with the library and the declara
     for (const Language& language : languages) {
       CAPTURE(problem);
       CAPTURE(language.name);
-      const Ran ran = run_shell("dsys " + problem + " start kit --lang " + language.name +
-                                " && ls kit && cat kit/dsys.json");
+      const ProgramResult ran = run_shell("dsys " + problem + " start kit --lang " + language.name +
+                                          " && ls kit && cat kit/dsys.json");
       CHECK_MESSAGE(ran.status == 0, ran.err);  // a mistake in handlers.txt, with its line
       CHECK(has(ran.out, language.file));
       CHECK_FALSE(has(ran.out, "template"));
@@ -162,8 +162,8 @@ TEST_CASE("the learner's file keeps to 100 columns, with no mark and no blank at
     for (const Language& language : languages) {
       CAPTURE(problem);
       CAPTURE(language.name);
-      const Ran ran = run_shell("dsys " + problem + " start kit --lang " + language.name +
-                                " >list && grep -nE '.{101}| $|[{][{]' kit/[nN]ode.*");
+      const ProgramResult ran = run_shell("dsys " + problem + " start kit --lang " + language.name +
+                                          " >list && grep -nE '.{101}| $|[{][{]' kit/[nN]ode.*");
       CHECK_MESSAGE(ran.status == 1, ran.out, ran.err);
     }
   }
@@ -197,8 +197,8 @@ TEST_CASE("a kit declares exactly what protocol lists, type by type and field by
     for (const Language& language : languages) {
       CAPTURE(problem);
       CAPTURE(language.name);
-      const Ran ran = run_shell("dsys " + problem + " start kit --lang " + language.name +
-                                " >list && cat kit/" + language.file);
+      const ProgramResult ran = run_shell("dsys " + problem + " start kit --lang " + language.name +
+                                          " >list && cat kit/" + language.file);
       const Types declared = declared_in(ran.out, language);
       for (const auto& one : wanted) {
         CAPTURE(one.first);

@@ -13,13 +13,13 @@ namespace {
 const std::string first_ways =
     "'" + std::string(source_folder) + "/tests/compatibility/a016dad/ways'/";
 
-Ran with_progress(const std::string& text, const std::string& command) {
+ProgramResult with_progress(const std::string& text, const std::string& command) {
   return run_shell("mkdir -p state/dsys; echo '" + text + "' >state/dsys/progress.json; " +
                    command);
 }
 
 // A way of today, after sed has edited it.
-Ran replay_edited(const std::string& edit, const std::string& options = "") {
+ProgramResult replay_edited(const std::string& edit, const std::string& options = "") {
   return run_shell("dsys lock break fence-strict --save way >told; sed -i '" + edit +
                    "' way; dsys lock demo --replay way " + options);
 }
@@ -38,9 +38,10 @@ TEST_CASE("the quiz score of an earlier dsys is shown until a question is answer
 }
 
 TEST_CASE("members of the progress that this dsys does not know are written back") {
-  const Ran ran = with_progress(R"({"mine":1,"problems":{"raft":{"mine":2,"stage":0,)"
-                                R"("questions":[{"question":1,"streak":1,"day":5,"mine":3}]}}})",
-                                "dsys raft quiz --answers 1=3 >text; cat state/dsys/progress.json");
+  const ProgramResult ran =
+      with_progress(R"({"mine":1,"problems":{"raft":{"mine":2,"stage":0,)"
+                    R"("questions":[{"question":1,"streak":1,"day":5,"mine":3}]}}})",
+                    "dsys raft quiz --answers 1=3 >text; cat state/dsys/progress.json");
   const Json kept = Json::parse(ran.out);
   const Json& raft = kept.at("problems").at("raft");
   CHECK(kept.at("mine") == 1);
@@ -67,7 +68,7 @@ TEST_CASE("progress of version 1 becomes version 2 whole, with the head that was
 }
 
 TEST_CASE("the folders that are made for the progress are the learner's alone") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "umask 022; mkdir old; XDG_STATE_HOME=$PWD/old/new dsys raft quiz --answers 1=3 >text; "
       "stat -c %a old old/new old/new/dsys");
   CHECK(ran.out == "755\n700\n700\n");
@@ -76,7 +77,8 @@ TEST_CASE("the folders that are made for the progress are the learner's alone") 
 // --- Ways ---
 
 TEST_CASE("a way begins with the opening of its file") {
-  const Ran ran = replay_edited(R"(/opening/s/",$/; crash n2",/)", "--impl reference --json");
+  const ProgramResult ran =
+      replay_edited(R"(/opening/s/",$/; crash n2",/)", "--impl reference --json");
   CHECK(has(ran.out, R"("time_ns":0,"event":"crash","node":"n2")"));
   check_refused(replay_edited("s/settle/dance n1/"), "'way': the opening has 'dance n1'");
   check_refused(replay_edited("s/fire n1/fire n9/"), "the opening has 'fire n9 NextRound'");
@@ -91,10 +93,12 @@ TEST_CASE("a way of version 1 gets the opening of its day, also for other nodes"
 }
 
 TEST_CASE("a way of version 1 is gone by nodes that have changed since, which is said") {
-  const Ran renumbered = run_dsys("zklock demo --replay " + first_ways + "zk.fence-strict.json");
+  const ProgramResult renumbered =
+      run_dsys("zklock demo --replay " + first_ways + "zk.fence-strict.json");
   CHECK(has(renumbered.out, "BROKEN    ZK-S2"));
   CHECK(has(renumbered.err, "way of 2 steps; today's nodes go it in 2"));
-  const Ran longer = run_dsys("lock demo --replay " + first_ways + "lock.no-recheck.json");
+  const ProgramResult longer =
+      run_dsys("lock demo --replay " + first_ways + "lock.no-recheck.json");
   CHECK(has(longer.out, "BROKEN    LK-S5"));
   CHECK(has(longer.err, "way of 8 steps; today's nodes go it in 10"));
 }

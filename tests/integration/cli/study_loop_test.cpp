@@ -14,8 +14,8 @@ namespace dsys {
 TEST_CASE("the reference behind the protocol leaves the same trace as within, byte for byte") {
   for (const std::string scenario : {"tour", "crash-storm", "stale-read", "figure-8"}) {
     const std::string words = "raft demo --trace json --seed 3 --scenario " + scenario;
-    const Ran within = run_dsys(words);
-    const Ran behind = run_dsys(words + " --impl 'exec:" + program + " raft node'");
+    const ProgramResult within = run_dsys(words);
+    const ProgramResult behind = run_dsys(words + " --impl 'exec:" + program + " raft node'");
     CHECK(within.status == 0);
     CHECK(within.out == behind.out);
   }
@@ -28,23 +28,24 @@ TEST_CASE("the reference behind the protocol leaves the same trace as within, by
 
 TEST_CASE("a flaw behind the protocol leaves the same trace as within") {
   const std::string words = "raft demo --trace json --scenario double-vote --impl ";
-  const Ran behind = run_dsys(words + "'exec:" + program + " raft node --flaw vote-not-durable'");
+  const ProgramResult behind =
+      run_dsys(words + "'exec:" + program + " raft node --flaw vote-not-durable'");
   CHECK(behind.out == run_dsys(words + "flaw:vote-not-durable").out);
   CHECK(behind.status == 1);
 }
 
 TEST_CASE("node says which line of its input is wrong") {
-  const Ran no_json = run_shell("echo hello | dsys raft node");
+  const ProgramResult no_json = run_shell("echo hello | dsys raft node");
   CHECK(no_json.status == 2);
   CHECK(has(no_json.err, "line 1 of the input: is not JSON from character 1 on"));
-  const Ran no_init = run_shell(R"(echo '{"event":"start"}' | dsys raft node)");
+  const ProgramResult no_init = run_shell(R"(echo '{"event":"start"}' | dsys raft node)");
   CHECK(has(no_init.err, "the first event must be init, not start"));
   CHECK(run_shell("dsys raft node < /dev/null").status == 0);
   CHECK(run_dsys("raft node --flaw nonsense").status == 2);
 }
 
 TEST_CASE("protocol prints every type with its fields, and as JSON") {
-  const Ran text = run_dsys("raft protocol");
+  const ProgramResult text = run_dsys("raft protocol");
   CHECK(has(text.out, "RequestVote\n    term "));
   CHECK(has(text.out, "entries         list of Entry, default []"));
   CHECK(has(text.out, "\"ok\" | \"not_leader\", default \"ok\""));
@@ -59,7 +60,7 @@ TEST_CASE("protocol prints every type with its fields, and as JSON") {
 TEST_CASE("start writes a kit that runs as it is, and never overwrites") {
   for (const std::string problem : {"raft", "hashring"}) {
     CAPTURE(problem);
-    const Ran ran =
+    const ProgramResult ran =
         run_shell("dsys " + problem + " start kit && ls kit && dsys " + problem + " start kit");
     CHECK(ran.status == 2);
     for (const char* file : {"node.py", "messages.py", "dsys.py", "dsys.json", "README.md",
@@ -73,7 +74,7 @@ TEST_CASE("start writes a kit that runs as it is, and never overwrites") {
 }
 
 TEST_CASE("start takes a new repository for empty, and leaves its README alone") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "mkdir -p r/.git && cd r && echo ours >README.md && touch LICENSE .gitignore && dsys raft "
       "start . && "
       "cat README.md KIT.md");
@@ -99,7 +100,7 @@ TEST_CASE("each life has another hash seed than those before it, and the same in
   const std::string run =
       "dsys raft demo election --nodes 3 --length 50ms --script '10ms crash n1' "
       "--script '20ms restart n1' --exec 'sh node' >/dev/null; ";
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       R"(echo 'echo $PYTHONHASHSEED >>seeds; while read x; do echo {\"effects\":[]}; done' >node; )"
       "export PYTHONHASHSEED=0; " +
       run + "mv seeds first; " + run + "cmp first seeds && sort -u seeds | wc -l");
@@ -107,12 +108,12 @@ TEST_CASE("each life has another hash seed than those before it, and the same in
 }
 
 TEST_CASE("a program that does not start, or a folder that is no kit, is told in words") {
-  const Ran missing = run_dsys("raft grade --exec /no/such/program");
+  const ProgramResult missing = run_dsys("raft grade --exec /no/such/program");
   CHECK(missing.status == 1);
   CHECK(has(missing.out, "0 of 100 points"));
   CHECK(has(missing.out, "the program of n1 does not start"));
   CHECK(has(missing.out, "/no/such/program"));
-  const Ran no_kit = run_shell("mkdir empty && dsys raft grade empty");
+  const ProgramResult no_kit = run_shell("mkdir empty && dsys raft grade empty");
   CHECK(no_kit.status == 2);
   CHECK(has(no_kit.err, "there is no dsys.json"));
   CHECK(has(run_shell("mkdir k && echo 7 > k/dsys.json && dsys raft grade k").err,
@@ -128,13 +129,14 @@ TEST_CASE("grade without a problem says what it takes, and names the folder that
 }
 
 TEST_CASE("a dsys.json with a number that no machine has is refused in one line") {
-  const Ran ran = run_shell(R"(mkdir kit; echo '{"a":1e999}' >kit/dsys.json; dsys grade kit)");
+  const ProgramResult ran =
+      run_shell(R"(mkdir kit; echo '{"a":1e999}' >kit/dsys.json; dsys grade kit)");
   CHECK(ran.status == 2);
   CHECK(has(ran.err, "'kit/dsys.json': has a number that is too large; it must be an object"));
 }
 
 TEST_CASE("a kit that does not build shows why") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "mkdir k && echo '{\"problem\":\"raft\",\"run\":[\"./x\"],\"build\":[[\"sh\",\"-c\",\"echo "
       "a slip of the pen; exit 1\"]]}' > k/dsys.json && dsys raft grade k");
   CHECK(ran.status == 1);
@@ -149,11 +151,12 @@ TEST_CASE("demo, check and grade take a program by its folder, by --exec and by 
       " >'a kit/dsys.json'; dsys raft ";
   const auto verdicts = [](const std::string& out) { return out.substr(out.find("\nVerdicts")); };
   const std::string run = "demo election --length 400ms --verdicts ";
-  const Ran reference = run_dsys("raft " + run);
+  const ProgramResult reference = run_dsys("raft " + run);
   CHECK(has(reference.out, "Scenario election"));
   CHECK(verdicts(run_dsys("raft " + run + "--exec " + command).out).substr(0, 200) ==
         verdicts(reference.out).substr(0, 200));
-  const Ran folder = run_shell(kit + "demo 'a kit' --scenario election --length 400ms --verdicts");
+  const ProgramResult folder =
+      run_shell(kit + "demo 'a kit' --scenario election --length 400ms --verdicts");
   CHECK(has(folder.out, "the program `cd \"a kit\" &&"));
   CHECK(verdicts(folder.out).substr(0, 200) == verdicts(reference.out).substr(0, 200));
   CHECK(run_shell(kit + "check 'a kit' --scenario election --seeds 1").status == 0);
@@ -180,7 +183,7 @@ TEST_CASE("help explains faults with the events of the problem, and each verb") 
 // --- progress ---
 
 TEST_CASE("progress knows demos, broken flaws, and points of the first stages out of all") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "dsys raft demo >/dev/null; dsys raft break self-compare >/dev/null; "
       "echo '" +
       program +
@@ -192,7 +195,7 @@ TEST_CASE("progress knows demos, broken flaws, and points of the first stages ou
 }
 
 TEST_CASE("without a place for its state dsys works, and says that nothing is kept") {
-  const Ran ran = run_shell("unset XDG_STATE_HOME HOME; dsys progress");
+  const ProgramResult ran = run_shell("unset XDG_STATE_HOME HOME; dsys progress");
   CHECK(ran.status == 0);
   CHECK(has(ran.out, "It is not kept: neither XDG_STATE_HOME nor HOME is set."));
 }

@@ -13,14 +13,14 @@ namespace dsys {
 namespace {
 
 // The fifth line is the first of these.
-Ran talked(const std::string& lines) {
+ProgramResult talked(const std::string& lines) {
   return run_shell("printf 'scenario talk\nrun 100ms delay=1ms\nuser wishes=[]\npeer a1\n" + lines +
                    "' >talk.txt && dsys cache demo talk.txt --trace messages");
 }
 
 void check_line_of_talk_refused(const std::string& line, std::string_view complaint) {
   CAPTURE(line);
-  const Ran ran = talked(line);
+  const ProgramResult ran = talked(line);
   check_refused(ran, "talk.txt:5: ");
   check_refused(ran, complaint);
 }
@@ -31,7 +31,7 @@ TEST_CASE("the help on talks fits a screen, and in its example the quoted lease 
   const std::string help = run_dsys("help talks").out;
   CHECK(std::count(help.begin(), help.end(), '\n') < 24);
   for (const auto line : pieces_between(help, '\n')) CHECK(terminal::columns_of(line) <= 80);
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "dsys help talks | sed -n '/^  scenario/,/^$/p' >talk.txt && "
       "dsys cache demo talk.txt --trace messages");
   CHECK(ran.status == 0);
@@ -39,7 +39,7 @@ TEST_CASE("the help on talks fits a screen, and in its example the quoted lease 
 }
 
 TEST_CASE("a message goes to the first line that fits it, now") {
-  const Ran ran = talked(
+  const ProgramResult ran = talked(
       "at 10ms a1 sends Get call=1 key=k1 tenure=1\n"
       "on a1 receives GetReply during 50ms..: sends Get call=90 key=late tenure=1\n"
       "on a1 receives GetReply once: sends Get call={call+10} key=once tenure=1\n"
@@ -52,7 +52,7 @@ TEST_CASE("a message goes to the first line that fits it, now") {
 }
 
 TEST_CASE("a deed that quotes what nobody has said is left out") {
-  const Ran ran = talked("at 10ms a1 sends Get call={GetReply.call} key=k1 tenure=1");
+  const ProgramResult ran = talked("at 10ms a1 sends Get call={GetReply.call} key=k1 tenure=1");
   CHECK(ran.status == 0);
   CHECK_FALSE(has(ran.out, "deliver"));
 }

@@ -23,8 +23,8 @@ struct Screen {
 };
 
 // What the screen was given, by both streams; `err` is what a pager has put into the file `paged`.
-Ran on(const Screen& screen, const std::string& words) {
-  Ran ran = run_shell(fmt::format(
+ProgramResult on(const Screen& screen, const std::string& words) {
+  ProgramResult ran = run_shell(fmt::format(
       R"(touch paged; TERM=xterm LC_ALL=C {} script -qec "stty rows {} cols {}; '{}' {}" /dev/null; )"
       "status=$?; cat paged >&2; exit $status",
       screen.setting, screen.rows, screen.columns, program, words));
@@ -41,7 +41,7 @@ std::vector<std::string> rows_in(const std::string& text) {
 
 void check_fits(const Screen& screen, const std::string& words, int status) {
   CAPTURE(words);
-  const Ran ran = on(screen, words);
+  const ProgramResult ran = on(screen, words);
   CHECK(ran.status == status);
   CHECK_FALSE(ran.out.empty());
   for (const std::string& row : rows_in(ran.out)) {
@@ -113,7 +113,7 @@ TEST_CASE("screen: dsys alone fits, however much has been begun") {
   for (const cli::PlannedProblem& one : all_problems()) {
     all += fmt::format("'{}' {} read --section question >/dev/null; ", program, one.name);
   }
-  const Ran ran = on({}, "--version >/dev/null; " + all + "'" + program + "'");
+  const ProgramResult ran = on({}, "--version >/dev/null; " + all + "'" + program + "'");
   CHECK(has(ran.out, "6 h (begun)"));
   CHECK(rows_in(ran.out).size() < 24);
 }
@@ -125,8 +125,8 @@ TEST_CASE("screen: what is longer is paged, and keeps its status") {
        {"raft demo", "raft break", "raft list", "raft demo --help", "help faults", "hashring",
         "raft demo retries --impl flaw:no-session"}) {
     CAPTURE(words);
-    const Ran paged = on(with_pager, words);
-    const Ran bare = on({}, words);
+    const ProgramResult paged = on(with_pager, words);
+    const ProgramResult bare = on({}, words);
     CHECK(paged.err == bare.out);
     CHECK(paged.status == bare.status);
     CHECK_FALSE(has(paged.out, "\n"));
@@ -139,7 +139,7 @@ TEST_CASE("screen: what fits, streams, is huge or is for programs is not paged")
   for (const char* words : {"", "raft check --seeds 1", "raft demo --trace all",
                             "raft demo --trace json", "raft demo --trace messages --length 400s"}) {
     CAPTURE(words);
-    const Ran ran = on(with_pager, words);
+    const ProgramResult ran = on(with_pager, words);
     CHECK(ran.err.empty());
     CHECK(rows_in(ran.out).size() > 10);
   }

@@ -9,7 +9,8 @@
 namespace dsys {
 
 TEST_CASE("the reference breaks nothing, whatever goes wrong at whatever moment") {
-  const Ran ran = run_dsys("raft check --every-fault --scenario same-moment --length 700ms --json");
+  const ProgramResult ran =
+      run_dsys("raft check --every-fault --scenario same-moment --length 700ms --json");
   CHECK(ran.status == 0);
   const Json tried = Json::parse(ran.out)["every_fault"][0];
   CHECK(tried["places"] > 100);
@@ -19,7 +20,7 @@ TEST_CASE("the reference breaks nothing, whatever goes wrong at whatever moment"
 }
 
 TEST_CASE("a flaw is found by the fault that exposes it, and the command shows it") {
-  const Ran ran = run_dsys(
+  const ProgramResult ran = run_dsys(
       "raft check --every-fault --scenario same-moment --impl flaw:ack-before-fsync --json");
   CHECK(ran.status == 1);
   const Json tried = Json::parse(ran.out)["every_fault"][0];
@@ -29,10 +30,10 @@ TEST_CASE("a flaw is found by the fault that exposes it, and the command shows i
   CHECK_FALSE(tried["faults"].empty());
   std::string words = tried["shrunk"]["replay"].as_string();
   words = words.substr(words.find(' ') + 1);
-  const Ran replayed = run_dsys(words);
+  const ProgramResult replayed = run_dsys(words);
   CHECK(replayed.status == 1);
   CHECK(has(replayed.out, "BROKEN"));
-  const Ran told =
+  const ProgramResult told =
       run_dsys("raft check --every-fault --scenario same-moment --impl flaw:ack-before-fsync");
   CHECK(has(told.out, "every fault at every moment of seed 1"));
   CHECK(has(told.out, "Run it: dsys raft demo --scenario same-moment"));

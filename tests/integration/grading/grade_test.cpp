@@ -12,8 +12,8 @@ namespace {
 // A grade of a flaw behind the protocol, as JSON.
 Json graded(const std::string& problem, const std::string& node_options,
             const std::string& options = "") {
-  const Ran ran = run_dsys(problem + " grade --json " + options + " --exec '" + program + " " +
-                           problem + " node " + node_options + "'");
+  const ProgramResult ran = run_dsys(problem + " grade --json " + options + " --exec '" + program +
+                                     " " + problem + " node " + node_options + "'");
   return Json::parse(ran.out);
 }
 
@@ -38,7 +38,7 @@ TEST_CASE("a grade does not depend on the number of jobs, whatever is lost") {
 }
 
 TEST_CASE("a lost point is told as a story: guarantee, schedule, events, hint, reading, replay") {
-  const Ran ran =
+  const ProgramResult ran =
       run_dsys("raft grade --stage 1 --exec '" + program + " raft node --flaw no-voted-for'");
   CHECK(has(ran.out, "0 of 10 A1"));
   CHECK(has(ran.out, "A1 One leader per term: 10 points lost"));
@@ -59,7 +59,7 @@ TEST_CASE("a lost point is told as a story: guarantee, schedule, events, hint, r
 TEST_CASE("what a search breaks costs points, and is told as a shortest way") {
   const std::string words =
       " grade --stage 3 --exec '" + program + " raft node --flaw length-only'";
-  const Ran ran = run_dsys("raft" + words);
+  const ProgramResult ran = run_dsys("raft" + words);
   CHECK(has(ran.out, "lost by RF-S4 in figure-8"));
   CHECK(has(ran.out, "Every order of events was tried, from an opening on."));
   CHECK(has(ran.out, "Opening: fire n1 ElectionTimeout; settle; "));
@@ -72,7 +72,7 @@ TEST_CASE("what a search breaks costs points, and is told as a shortest way") {
       is_searched = true;
       CHECK(loss["steps"].size() > 5);
       const std::string replay = loss["replay"].as_string();
-      const Ran again = run_shell(replay);
+      const ProgramResult again = run_shell(replay);
       CHECK(again.status == 1);
       CHECK(has(again.out, loss["verdict"]["reason"].get<std::string>().substr(0, 20)));
     }
@@ -96,7 +96,7 @@ TEST_CASE("the command in a story shows exactly this failure") {
     for (const Json& loss : group["losses"]) {
       std::string words = loss["replay"].as_string();
       words = words.substr(words.find(' ') + 1);
-      const Ran replayed = run_dsys(words);
+      const ProgramResult replayed = run_dsys(words);
       CHECK(replayed.status == 1);
       CHECK(has(replayed.out, "BROKEN    " + loss["verdict"]["id"].as_string()));
     }
@@ -114,7 +114,7 @@ TEST_CASE("a stage is graded alone with those before it, and the exit status tel
 }
 
 TEST_CASE("a grade can be written for JUnit and for Gradescope") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("dsys hashring grade --junit j.xml --gradescope g.json --exec '" + program +
                 " hashring node --flaw hot-key' >/dev/null; cat j.xml; echo; echo ==; "
                 "cat g.json");
@@ -130,7 +130,7 @@ TEST_CASE("a grade can be written for JUnit and for Gradescope") {
 }
 
 TEST_CASE("grades are kept in the progress, the best ones") {
-  const Ran ran =
+  const ProgramResult ran =
       run_shell("echo '" + program +
                 " hashring node \"$@\"' >mine; dsys hashring grade --exec 'sh mine' >/dev/null; "
                 "dsys hashring grade --exec 'sh mine --flaw hot-key' >/dev/null; "
@@ -143,7 +143,7 @@ TEST_CASE("grades are kept in the progress, the best ones") {
 }
 
 TEST_CASE("what the reference or a flaw earns is not the learner's") {
-  const Ran ran = run_shell(
+  const ProgramResult ran = run_shell(
       "dsys hashring grade --impl reference --stage 1; "
       "dsys hashring grade --impl flaw:hot-key --stage 1; dsys progress --json >&2");
   CHECK(has(ran.out, "20 of 20 points"));
@@ -151,7 +151,7 @@ TEST_CASE("what the reference or a flaw earns is not the learner's") {
 }
 
 TEST_CASE("a grade that stops at the first loss has no score, and fails however little is lost") {
-  const Ran ran = run_dsys("hashring grade --impl flaw:hot-key --first-loss --json");
+  const ProgramResult ran = run_dsys("hashring grade --impl flaw:hot-key --first-loss --json");
   CHECK(ran.status == 1);
   CHECK(Json::parse(ran.out)["score"].is_null());
   CHECK(Json::parse(ran.out)["groups"][0]["points"].is_null());

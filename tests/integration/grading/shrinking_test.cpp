@@ -57,14 +57,15 @@ TEST_CASE("known flaws are shrunk to so many nodes, clients, faults and events")
 TEST_CASE("a story of a grade tells the shrunk run, and its command replays it in a shell") {
   const std::string grade =
       "raft grade --stage 1 --exec '" + program + " raft node --flaw no-voted-for'";
-  const Ran told = run_dsys(grade + " --jobs 1");
+  const ProgramResult told = run_dsys(grade + " --jobs 1");
   CHECK(told.out == run_dsys(grade + " --jobs 4").out);
   CHECK(has(told.out, "Shrunk from 1202 events and 13 faults to 106 events and 6 faults."));
   const std::size_t begin = told.out.find("Replay: ");
   REQUIRE(begin != std::string::npos);
   std::size_t end = told.out.find('\n', begin);
   while (told.out[end - 1] == '\\') end = told.out.find('\n', end + 1);
-  const Ran replayed = run_shell(told.out.substr(begin + 8, end - begin - 8) + " --verdicts");
+  const ProgramResult replayed =
+      run_shell(told.out.substr(begin + 8, end - begin - 8) + " --verdicts");
   CHECK(replayed.status == 1);
   CHECK(has(replayed.out, "106 events"));
   CHECK(has(replayed.out, "BROKEN    RF-S1 Election Safety, at 731ms (event 98)"));

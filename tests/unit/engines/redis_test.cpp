@@ -2,8 +2,8 @@
 #include "problems/cache/engine/checkers.hpp"
 #include "problems/cache/engine/scripts.hpp"
 
-#include "tests/unit/cache/names.hpp"
 #include "tests/support/checker_fixture.hpp"
+#include "tests/unit/cache/names.hpp"
 
 #include <doctest/doctest.h>
 
@@ -24,9 +24,9 @@ struct WholeProtocol : CacheProtocol {
 };
 
 // n1 is an application, and k1 a Redis.
-class RedisCourt : public Court<WholeProtocol> {
+class RedisCheckerFixture : public CheckerFixture<WholeProtocol> {
  public:
-  explicit RedisCourt(std::string_view id) : Court(properties_on_redis(), id) {
+  explicit RedisCheckerFixture(std::string_view id) : CheckerFixture(properties_on_redis(), id) {
     emits(c1, Given{k1, {.role = Role::cache}});
     emits(c1, Given{n1, {.role = Role::application}});
   }
@@ -82,34 +82,34 @@ TEST_CASE("what no Redis and no script of ours would say is not taken for a resu
 }
 
 TEST_CASE("a fill counts from when Redis runs it, not from when it reaches the seat") {
-  RedisCourt court("CA-S9");
-  court.answers(0, Outcome::load, 7);
-  court.gets(k1, n1, Fill{"k", {1, true}, 7});
-  CHECK_FALSE(court.answers(1, Outcome::wait));
-  court.emits(k1, Fill{"k", {1, true}, 7});
-  CHECK(court.answers(2, Outcome::wait));
+  RedisCheckerFixture fixture("CA-S9");
+  fixture.answers(0, Outcome::load, 7);
+  fixture.gets(k1, n1, Fill{"k", {1, true}, 7});
+  CHECK_FALSE(fixture.answers(1, Outcome::wait));
+  fixture.emits(k1, Fill{"k", {1, true}, 7});
+  CHECK(fixture.answers(2, Outcome::wait));
 }
 
 TEST_CASE("a row ends by the clock of Redis, however late its answer is") {
-  RedisCourt court("CA-S5");
-  court.answers(0, Outcome::load, 7);
-  court.emits(k1, Fill{"k", {1, true}, 7});
-  court.now = 5s;
-  CHECK_FALSE(court.answers(1000, Outcome::hit));
-  CHECK(court.answers(1001, Outcome::hit));
+  RedisCheckerFixture fixture("CA-S5");
+  fixture.answers(0, Outcome::load, 7);
+  fixture.emits(k1, Fill{"k", {1, true}, 7});
+  fixture.now = 5s;
+  CHECK_FALSE(fixture.answers(1000, Outcome::hit));
+  CHECK(fixture.answers(1001, Outcome::hit));
 }
 
 TEST_CASE("an old row does not age while a message is overdue, and does afterwards") {
-  RedisCourt court("CA-S1");
-  court.emits(d1, Committed{"k", {1, true}});
-  court.emits(d1, Committed{"k", {2, true}});
+  RedisCheckerFixture fixture("CA-S1");
+  fixture.emits(d1, Committed{"k", {1, true}});
+  fixture.emits(d1, Committed{"k", {2, true}});
   const CacheProtocol::Message stored = Stored{1, "k", 2};
-  court.sends(d1, n1, stored);
-  court.now = 2s;
-  CHECK_FALSE(court.reads_first_version(1));
-  court.gets(n1, d1, stored);
-  court.now += 100ms;
-  CHECK(court.reads_first_version(2));
+  fixture.sends(d1, n1, stored);
+  fixture.now = 2s;
+  CHECK_FALSE(fixture.reads_first_version(1));
+  fixture.gets(n1, d1, stored);
+  fixture.now += 100ms;
+  CHECK(fixture.reads_first_version(2));
 }
 
 }  // namespace dsys::cache

@@ -11,10 +11,10 @@ namespace dsys::lock {
 namespace {
 
 // The key of n1 has been put at revision 2.
-struct WitnessBench {
+struct WitnessFixture {
   Witness witness{1};
 
-  WitnessBench() {
+  WitnessFixture() {
     answer(witness.attempt(n1, PutRequest{1, "a", "", 7}), PutResponse{}, 2);
     witness.see({WatchEventType::put, {"a", "", 2, 2, 1, 7}});
     REQUIRE(told<KeyCreated>().value().client == n1);
@@ -45,7 +45,7 @@ struct WitnessBench {
 
 }  // namespace
 
-TEST_CASE_FIXTURE(WitnessBench, "a removal that overtakes its answer waits for it") {
+TEST_CASE_FIXTURE(WitnessFixture, "a removal that overtakes its answer waits for it") {
   Attempt& in_vain = witness.attempt(n1, DeleteRangeRequest{2, "a", ""});
   Attempt& foreign = witness.attempt(n2, DeleteRangeRequest{2, "a", "b"});
   see_removal();
@@ -57,19 +57,21 @@ TEST_CASE_FIXTURE(WitnessBench, "a removal that overtakes its answer waits for i
   CHECK(witness.told() == 3);
 }
 
-TEST_CASE_FIXTURE(WitnessBench, "nobody is accused of a removal by a request that had no answer") {
+TEST_CASE_FIXTURE(WitnessFixture,
+                  "nobody is accused of a removal by a request that had no answer") {
   witness.attempt(n2, DeleteRangeRequest{2, "a", ""}).state = Attempt::State::in_doubt;
   see_removal();
   CHECK(told<KeyRemoved>().value().cause == Cause::expired);
 }
 
-TEST_CASE_FIXTURE(WitnessBench, "a revocation whose answer died with a member is no expiry") {
+TEST_CASE_FIXTURE(WitnessFixture, "a revocation whose answer died with a member is no expiry") {
   witness.attempt(n1, LeaseRevokeRequest{2, 7}).state = Attempt::State::in_doubt;
   see_removal();
   CHECK(told<KeyRemoved>().value().cause == Cause::revoked);
 }
 
-TEST_CASE_FIXTURE(WitnessBench, "a lease that ends before its promised time is put down to etcd") {
+TEST_CASE_FIXTURE(WitnessFixture,
+                  "a lease that ends before its promised time is put down to etcd") {
   witness.see_promise(7, 5, 2s);
   witness.see_promise(7, 5, 1s);
   see_removal();

@@ -148,19 +148,19 @@ TEST_CASE_FIXTURE(AfterALostAnswer, "a deletion without an answer is not taken f
 }
 
 TEST_CASE("an expiry is held against an owner only from its next connection on") {
-  Court<LockProtocol> court(properties_with_allowances(), "ZK-S5");
+  CheckerFixture<LockProtocol> fixture(properties_with_allowances(), "ZK-S5");
   const auto connect = [&](SessionId session) {
-    court.sends(n1, s1, ConnectRequest{1});
-    court.emits(s1, SessionOpened{session, n1, 4s});
-    court.gets(n1, s1, ConnectResponse{1, session, 4s});
-    court.gets(n1, s1, ExistsResponse{2});
+    fixture.sends(n1, s1, ConnectRequest{1});
+    fixture.emits(s1, SessionOpened{session, n1, 4s});
+    fixture.gets(n1, s1, ConnectResponse{1, session, 4s});
+    fixture.gets(n1, s1, ExistsResponse{2});
   };
   connect(1);
-  court.emits(n1, Acquired{"job", 7, 1});
-  court.emits(s2, SessionEnded{1, Cause::expired});
-  CHECK_FALSE(court.sends(n1, r1, ReadRequest{3, 7}));
+  fixture.emits(n1, Acquired{"job", 7, 1});
+  fixture.emits(s2, SessionEnded{1, Cause::expired});
+  CHECK_FALSE(fixture.sends(n1, r1, ReadRequest{3, 7}));
   connect(2);
-  CHECK(court.sends(n1, r1, ReadRequest{4, 7}));
+  CHECK(fixture.sends(n1, r1, ReadRequest{4, 7}));
 }
 
 }  // namespace

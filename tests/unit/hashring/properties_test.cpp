@@ -14,9 +14,9 @@ namespace dsys::hashring {
 namespace {
 
 // A is a member of n1's ring, with one point.
-class RingCourt : public Court<RingProtocol> {
+class RingCheckerFixture : public CheckerFixture<RingProtocol> {
  public:
-  explicit RingCourt(std::string_view id) : Court(properties(), id) {
+  explicit RingCheckerFixture(std::string_view id) : CheckerFixture(properties(), id) {
     emits(c1, Given{n1, {.virtual_nodes = 1, .pins = {{"low", 5}, {"also-low", 5}}}});
     answers(AddNode{.name = "A", .version = 1}, MembershipReply{.version = 1});
   }
@@ -45,46 +45,46 @@ class RingCourt : public Court<RingProtocol> {
 }  // namespace
 
 TEST_CASE("HR-S2 goes by points that were shown while a join in parts is under way") {
-  RingCourt court("HR-S2");
+  RingCheckerFixture fixture("HR-S2");
   const Owners question{.keys = {.list = {"low"}}};
-  court.gets_part_of_b();
-  court.shows({{10, "A"}});
-  CHECK_FALSE(court.answers(question, OwnersReply{.owners = {"A"}}));
-  CHECK(court.answers(question, OwnersReply{.owners = {"B"}}));
+  fixture.gets_part_of_b();
+  fixture.shows({{10, "A"}});
+  CHECK_FALSE(fixture.answers(question, OwnersReply{.owners = {"A"}}));
+  CHECK(fixture.answers(question, OwnersReply{.owners = {"B"}}));
 }
 
 TEST_CASE("HR-S7 gives no copy to half a join") {
-  RingCourt court("HR-S7");
+  RingCheckerFixture fixture("HR-S7");
   const Replicas question{.keys = {.list = {"low"}}, .count = 2};
-  court.gets_part_of_b();
-  CHECK_FALSE(court.answers(question, ReplicasReply{.nodes = {{"A"}}}));
-  CHECK(court.answers(question, ReplicasReply{.nodes = {std::vector<std::string>{"A", "B"}}}));
+  fixture.gets_part_of_b();
+  CHECK_FALSE(fixture.answers(question, ReplicasReply{.nodes = {{"A"}}}));
+  CHECK(fixture.answers(question, ReplicasReply{.nodes = {std::vector<std::string>{"A", "B"}}}));
 }
 
 TEST_CASE("HR-S11 wants a point where the node puts its label") {
   for (const std::uint64_t position : {10U, 11U}) {
-    RingCourt court("HR-S11");
-    court.puts({"A#0"}, {10});
-    CHECK(court.shows({{position, "A"}}) == (position != 10));
+    RingCheckerFixture fixture("HR-S11");
+    fixture.puts({"A#0"}, {10});
+    CHECK(fixture.shows({{position, "A"}}) == (position != 10));
   }
 }
 
 TEST_CASE("HR-S11 lets parts outlast their join") {
-  RingCourt court("HR-S11");
-  court.gets_part_of_b();
-  court.answers(CompleteJoin{.name = "B", .version = 2}, MembershipReply{.version = 2});
-  court.answers(RemoveNode{.name = "B", .version = 3}, MembershipReply{.version = 3});
-  court.answers(CompleteJoin{.name = "B", .version = 4}, MembershipReply{.version = 4});
-  CHECK_FALSE(court.shows({{10, "A"}, {20, "B"}}));
-  court.answers(CompleteJoin{.name = "C", .version = 5}, MembershipReply{.version = 4});
-  CHECK(court.shows({{10, "A"}, {30, "C"}}));
+  RingCheckerFixture fixture("HR-S11");
+  fixture.gets_part_of_b();
+  fixture.answers(CompleteJoin{.name = "B", .version = 2}, MembershipReply{.version = 2});
+  fixture.answers(RemoveNode{.name = "B", .version = 3}, MembershipReply{.version = 3});
+  fixture.answers(CompleteJoin{.name = "B", .version = 4}, MembershipReply{.version = 4});
+  CHECK_FALSE(fixture.shows({{10, "A"}, {20, "B"}}));
+  fixture.answers(CompleteJoin{.name = "C", .version = 5}, MembershipReply{.version = 4});
+  CHECK(fixture.shows({{10, "A"}, {30, "C"}}));
 }
 
 TEST_CASE("HR-Q1 wants different texts apart, unless pins put them together") {
-  RingCourt court("HR-Q1");
-  CHECK_FALSE(court.puts({"ab", "ba", "ab", "low", "also-low"}, {1, 2, 1, 5, 5}));
-  CHECK(court.puts({"ab", "ba"}, {1, 1}));
-  CHECK(court.puts({"low", "lower"}, {5, 5}));
+  RingCheckerFixture fixture("HR-Q1");
+  CHECK_FALSE(fixture.puts({"ab", "ba", "ab", "low", "also-low"}, {1, 2, 1, 5, 5}));
+  CHECK(fixture.puts({"ab", "ba"}, {1, 1}));
+  CHECK(fixture.puts({"low", "lower"}, {5, 5}));
 }
 
 }  // namespace dsys::hashring

@@ -2,9 +2,9 @@
 #include "common/history/isolation/isolation.hpp"
 
 #include "common/core/random.hpp"
-#include "tests/unit/history/simulated_store.hpp"
-#include "tests/unit/history/history_builder.hpp"
 #include "tests/support/sanitized.hpp"
+#include "tests/unit/history/history_builder.hpp"
+#include "tests/unit/history/simulated_store.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -308,7 +308,7 @@ std::string written_out(const Small& small) {
 }
 
 // It supposes the opposite, comes round, and is forbidden at this level.
-void check_other_way_round(const Deduction& deduction, IsolationLevel level) {
+void check_other_way_round(const InferredOrder& deduction, IsolationLevel level) {
   const std::vector<Dependency>& cycle = deduction.other_way_round;
   REQUIRE(cycle.size() >= 2);
   CHECK(cycle[0].key == deduction.order.key);
@@ -340,7 +340,7 @@ void compare_with_definition(TransactionModel model, const std::vector<Isolation
       ++counts[level][is_allowed ? 1 : 0];
       for (const Finding& finding : verdict.findings) {
         deductions += finding.deductions.size();
-        for (const Deduction& one : finding.deductions) check_other_way_round(one, level);
+        for (const InferredOrder& one : finding.deductions) check_other_way_round(one, level);
       }
       CHECK(verdict.is_decided);
       CHECK_MESSAGE(verdict.is_ruled_out(level) == !is_allowed,

@@ -28,10 +28,10 @@ Value val(std::uint32_t number) {
   return Value{number};
 }
 
-ObjectOperation done(ObjectCall call, std::uint32_t answer, Moment from, Moment to) {
+ObjectOperation done(ObjectCall call, std::uint32_t answer, Timestamp from, Timestamp to) {
   return {.call = call, .answer = val(answer), .invoked = from, .completed = to};
 }
-ObjectOperation lost(ObjectCall call, Moment from) {
+ObjectOperation lost(ObjectCall call, Timestamp from) {
   return {.call = call, .answer = std::nullopt, .invoked = from};
 }
 
@@ -53,25 +53,25 @@ ObjectCall release_by(std::uint32_t who) {
 constexpr ObjectCall a_read{.action = Action::read};
 constexpr ObjectCall a_dequeue{.action = Action::dequeue};
 
-ObjectOperation write(std::uint32_t value, Moment from, Moment to) {
+ObjectOperation write(std::uint32_t value, Timestamp from, Timestamp to) {
   return done(write_of(value), 0, from, to);
 }
-ObjectOperation read(std::uint32_t value, Moment from, Moment to) {
+ObjectOperation read(std::uint32_t value, Timestamp from, Timestamp to) {
   return done(a_read, value, from, to);
 }
-ObjectOperation cas(std::uint32_t expected, std::uint32_t value, Moment from, Moment to) {
+ObjectOperation cas(std::uint32_t expected, std::uint32_t value, Timestamp from, Timestamp to) {
   return done(cas_of(expected, value), 0, from, to);
 }
-ObjectOperation enqueue(std::uint32_t value, Moment from, Moment to) {
+ObjectOperation enqueue(std::uint32_t value, Timestamp from, Timestamp to) {
   return done(enqueue_of(value), 0, from, to);
 }
-ObjectOperation dequeue(std::uint32_t value, Moment from, Moment to) {
+ObjectOperation dequeue(std::uint32_t value, Timestamp from, Timestamp to) {
   return done(a_dequeue, value, from, to);
 }
-ObjectOperation acquire(std::uint32_t who, Moment from, Moment to) {
+ObjectOperation acquire(std::uint32_t who, Timestamp from, Timestamp to) {
   return done(acquire_by(who), 0, from, to);
 }
-ObjectOperation release(std::uint32_t who, Moment from, Moment to) {
+ObjectOperation release(std::uint32_t who, Timestamp from, Timestamp to) {
   return done(release_by(who), 0, from, to);
 }
 
@@ -198,7 +198,7 @@ bool explained(const Object& object, const Ops& operations) {
 }
 
 // What is known when the operation `last` completes.
-Ops prefix_until(const Ops& operations, Moment last) {
+Ops prefix_until(const Ops& operations, Timestamp last) {
   Ops prefix;
   for (const ObjectOperation& one : operations) {
     if (one.invoked > last) continue;
@@ -209,7 +209,7 @@ Ops prefix_until(const Ops& operations, Moment last) {
 }
 
 std::size_t first_unexplained(const Object& object, const Ops& operations) {
-  std::set<std::pair<Moment, std::size_t>> completions;
+  std::set<std::pair<Timestamp, std::size_t>> completions;
   for (std::size_t i = 0; i < operations.size(); ++i) {
     if (operations[i].answer) completions.insert({operations[i].completed, i});
   }
@@ -251,26 +251,26 @@ Value seen_in(const Object& object, const std::vector<std::uint32_t>& state) {
 // operation at a moment between; some are then spoilt.
 Ops random_history(const Object& object, Random& random) {
   const std::size_t count = 2 + random.below(5);
-  std::vector<Moment> moments(3 * count);
+  std::vector<Timestamp> moments(3 * count);
   std::iota(moments.begin(), moments.end(), 0);
   for (std::size_t left = moments.size(); left > 1; --left) {
     std::swap(moments[left - 1], moments[random.below(left)]);
   }
   Ops operations;
-  std::map<Moment, std::size_t> effects;
+  std::map<Timestamp, std::size_t> effects;
   for (std::size_t i = 0; i < count; ++i) {
-    std::array<Moment, 3> own{moments[3 * i], moments[3 * i + 1], moments[3 * i + 2]};
+    std::array<Timestamp, 3> own{moments[3 * i], moments[3 * i + 1], moments[3 * i + 2]};
     if (random.chance(60)) {  // short ones, so that there is an order in time too
       const auto near =
-          static_cast<Moment>(1 + random.below(30)) * 1000 + static_cast<Moment>(i) * 10;
+          static_cast<Timestamp>(1 + random.below(30)) * 1000 + static_cast<Timestamp>(i) * 10;
       own = {near, near + 1, near + 2};
     }
     std::sort(own.begin(), own.end());
     operations.push_back(done(random_call(object.model, random), 0, own[0], own[2]));
-    effects[own[1] * 100 + static_cast<Moment>(i)] = i;
+    effects[own[1] * 100 + static_cast<Timestamp>(i)] = i;
   }
   std::vector<std::uint32_t> state;
-  for (const auto& [moment, i] : effects) {
+  for (const auto& [timestamp, i] : effects) {
     ObjectOperation& one = operations[i];
     if (one.call.action == Action::read || one.call.action == Action::dequeue) {
       one.answer = seen_in(object, state);
@@ -306,7 +306,7 @@ void check_against_definition(const Object& object, std::uint64_t seed, int hist
     const std::size_t unplaced = first_unexplained(object, operations);
     REQUIRE(verdict.unplaced == unplaced);
     Ops prefix = operations;
-    const Moment end = operations[unplaced].completed;
+    const Timestamp end = operations[unplaced].completed;
     for (ObjectOperation& one : prefix) {
       if (one.answer && one.completed >= end) one.answer.reset();
     }
@@ -480,11 +480,11 @@ TEST_CASE("a long queue is judged without a copy of it for each operation") {
   constexpr std::uint32_t count = 20'000;
   operations.reserve(2 * std::size_t{count});
   for (std::uint32_t i = 1; i <= count; ++i) {
-    const Moment begin = 2 * Moment{i};
+    const Timestamp begin = 2 * Timestamp{i};
     operations.push_back(enqueue(i, begin, begin + 3));
   }
   for (std::uint32_t i = 1; i <= count; ++i) {
-    const Moment begin = 3 * Moment{count} + 2 * Moment{i};
+    const Timestamp begin = 3 * Timestamp{count} + 2 * Timestamp{i};
     operations.push_back(dequeue(i, begin, begin + 3));
   }
   CHECK(queue_holds(operations));
@@ -499,7 +499,7 @@ TEST_CASE("a long queue is judged without a copy of it for each operation") {
 TEST_CASE("the longest linearizable prefix is found far into a history") {
   Ops operations;
   for (std::uint32_t i = 1; i <= 500; ++i) {
-    const Moment begin = 10 * Moment{i};
+    const Timestamp begin = 10 * Timestamp{i};
     operations.push_back(write(i, begin, begin + 15));  // each overlaps the next
     operations.push_back(read(i, begin + 5, begin + 9));
   }

@@ -26,7 +26,7 @@ Ops some_history(Random& random, std::size_t length) {
   Ops history;
   std::vector<std::size_t> open;
   std::uint32_t written = 0;
-  Moment now = 0;
+  Timestamp now = 0;
   while (history.size() < length || !open.empty()) {
     ++now;
     const bool begins =
@@ -52,7 +52,7 @@ Ops some_history(Random& random, std::size_t length) {
 }
 
 // What a judge knows at that moment.
-Ops known_at(const Ops& history, Moment now) {
+Ops known_at(const Ops& history, Timestamp now) {
   Ops known;
   for (ObjectOperation one : history) {
     if (one.invoked > now) break;
@@ -65,7 +65,7 @@ Ops known_at(const Ops& history, Moment now) {
   return known;
 }
 
-Moment open_since(const Ops& known, Moment now) {
+Timestamp open_since(const Ops& known, Timestamp now) {
   for (const ObjectOperation& one : known) {
     if (one.completed == 0) return one.invoked;
   }
@@ -88,7 +88,7 @@ TEST_CASE("what is settled can be forgotten at any moment, and the verdict is th
     REQUIRE(whole.has_value());
     CHECK(whole->is_linearizable == is_good);
 
-    const auto now = static_cast<Moment>(random.below(2 * history.size()));
+    const auto now = static_cast<Timestamp>(random.below(2 * history.size()));
     const Ops known = known_at(history, now);
     const auto settled = settle(known, null_value, open_since(known, now));
     REQUIRE(settled.has_value());

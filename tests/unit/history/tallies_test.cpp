@@ -16,13 +16,13 @@ namespace {
 
 using Ops = std::vector<ObjectOperation>;
 
-ObjectOperation enqueue(std::uint32_t value, Moment from, Moment to) {
+ObjectOperation enqueue(std::uint32_t value, Timestamp from, Timestamp to) {
   return {.call = {.action = Action::enqueue, .value = Value{value}},
           .answer = null_value,
           .invoked = from,
           .completed = to};
 }
-ObjectOperation dequeue(std::uint32_t value, Moment from, Moment to) {
+ObjectOperation dequeue(std::uint32_t value, Timestamp from, Timestamp to) {
   return {.call = {.action = Action::dequeue},
           .answer = Value{value},
           .invoked = from,
@@ -73,7 +73,7 @@ bool can_go_on(const Ops& operations, std::vector<bool>& is_taken, std::vector<V
 
 Ops random_history(Random& random) {
   const std::size_t count = 2 + random.below(5);
-  std::vector<Moment> moments(2 * count);
+  std::vector<Timestamp> moments(2 * count);
   std::iota(moments.begin(), moments.end(), 0);
   for (std::size_t left = moments.size(); left > 1; --left) {
     std::swap(moments[left - 1], moments[random.below(left)]);
@@ -89,10 +89,10 @@ Ops random_history(Random& random) {
   return operations;
 }
 
-CounterOperation add(std::int64_t number, Moment from, Moment to) {
+CounterOperation add(std::int64_t number, Timestamp from, Timestamp to) {
   return {.number = number, .is_known = true, .invoked = from, .completed = to};
 }
-CounterOperation read(std::int64_t number, Moment from, Moment to) {
+CounterOperation read(std::int64_t number, Timestamp from, Timestamp to) {
   return {.number = number, .is_read = true, .is_known = true, .invoked = from, .completed = to};
 }
 

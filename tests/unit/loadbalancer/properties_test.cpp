@@ -24,9 +24,10 @@ BalancerConfig equal(std::uint32_t backends) {
 }
 
 // Each deed is true if the property breaks.
-class BalancerCourt : public Court<BalancerProtocol> {
+class BalancerCheckerFixture : public CheckerFixture<BalancerProtocol> {
  public:
-  BalancerCourt(std::string_view id, const BalancerConfig& config) : Court(properties(), id) {
+  BalancerCheckerFixture(std::string_view id, const BalancerConfig& config)
+      : CheckerFixture(properties(), id) {
     emits(c1, Given{n1, config});
     happens(EventKind::start, n1);
     for (const Backend& backend : config.backends) happens(EventKind::start, backend.name);
@@ -76,10 +77,10 @@ class BalancerCourt : public Court<BalancerProtocol> {
 
 TEST_CASE("LB-S1 counts on over the same list, and begins anew with another") {
   for (const std::uint32_t backends : {3U, 2U}) {
-    BalancerCourt court("LB-S1", equal(3));
-    CHECK_FALSE(court.picks(one));
-    court.adopts(equal(backends).backends);
-    CHECK(court.picks(one) == (backends == 3));
+    BalancerCheckerFixture fixture("LB-S1", equal(3));
+    CHECK_FALSE(fixture.picks(one));
+    fixture.adopts(equal(backends).backends);
+    CHECK(fixture.picks(one) == (backends == 3));
   }
 }
 
@@ -87,11 +88,11 @@ TEST_CASE("LB-S11 lets any backend have turn 0, but then not turn 1") {
   for (const std::uint64_t turn : {3U, 1U}) {
     BalancerConfig config = equal(3);
     config.first_turn = 0;
-    BalancerCourt court("LB-S11", config);
+    BalancerCheckerFixture fixture("LB-S11", config);
     config.first_turn = turn;
-    court.emits(c1, Given{n2, config});
-    CHECK_FALSE(court.picks(two));
-    CHECK(court.sends(n2, two, Call{2, 1}) == (turn == 1));
+    fixture.emits(c1, Given{n2, config});
+    CHECK_FALSE(fixture.picks(two));
+    CHECK(fixture.sends(n2, two, Call{2, 1}) == (turn == 1));
   }
 }
 
@@ -99,48 +100,48 @@ TEST_CASE("LB-S3 lets a backend of weight 0 count for panic, or not") {
   for (const std::uint32_t weight : {0U, 1U}) {
     BalancerConfig config = equal(4);
     config.backends.back().weight = weight;
-    BalancerCourt court("LB-S3", config);
-    court.marks(one, State::down);
-    court.marks(two, State::down);
-    CHECK(court.picks(one) == (weight == 1));
+    BalancerCheckerFixture fixture("LB-S3", config);
+    fixture.marks(one, State::down);
+    fixture.marks(two, State::down);
+    CHECK(fixture.picks(one) == (weight == 1));
   }
 }
 
 TEST_CASE("LB-S5 sees a version that the balancer has never had") {
-  BalancerCourt court("LB-S5", equal(2));
-  CHECK_FALSE(court.adopts(equal(1).backends));
-  CHECK(court.sends(n1, lister, BackendsSet{2}));
+  BalancerCheckerFixture fixture("LB-S5", equal(2));
+  CHECK_FALSE(fixture.adopts(equal(1).backends));
+  CHECK(fixture.sends(n1, lister, BackendsSet{2}));
 }
 
 TEST_CASE("LB-S6 judges two backends, and forgets a call that is not needed any more") {
   for (const bool is_served : {true, false}) {
     BalancerConfig config = equal(2);
     config.policy = Policy::least_requests;
-    BalancerCourt court("LB-S6", config);
-    court.now = 2s;
-    CHECK_FALSE(court.picks(one));
-    if (is_served) court.tells(Status::ok);
-    CHECK(court.picks(one) == !is_served);
+    BalancerCheckerFixture fixture("LB-S6", config);
+    fixture.now = 2s;
+    CHECK_FALSE(fixture.picks(one));
+    if (is_served) fixture.tells(Status::ok);
+    CHECK(fixture.picks(one) == !is_served);
   }
 }
 
 TEST_CASE("LB-S7 lets a request that comes again be done again only after its answer") {
   for (const bool is_answered : {true, false}) {
-    BalancerCourt court("LB-S7", equal(3));
-    court.picks(one);
-    if (is_answered) court.tells(Status::failed);
-    court.gets(n1, c1, Request{1});
-    CHECK(court.sends(n1, two, Call{1, 1}) == !is_answered);
+    BalancerCheckerFixture fixture("LB-S7", equal(3));
+    fixture.picks(one);
+    if (is_answered) fixture.tells(Status::failed);
+    fixture.gets(n1, c1, Request{1});
+    CHECK(fixture.sends(n1, two, Call{1, 1}) == !is_answered);
   }
 }
 
 TEST_CASE("LB-S7 lets a third attempt go to any backend but the second") {
   for (const NodeId third : {one, two, three}) {
-    BalancerCourt court("LB-S7", equal(3));
-    court.fails(one, 1);
-    CHECK_FALSE(court.sends(n1, two, Call{1, 2}));
-    court.hears(two, Status::failed, 2);
-    CHECK(court.sends(n1, third, Call{1, 3}) == (third == two));
+    BalancerCheckerFixture fixture("LB-S7", equal(3));
+    fixture.fails(one, 1);
+    CHECK_FALSE(fixture.sends(n1, two, Call{1, 2}));
+    fixture.hears(two, Status::failed, 2);
+    CHECK(fixture.sends(n1, third, Call{1, 3}) == (third == two));
   }
 }
 
@@ -148,46 +149,46 @@ TEST_CASE("LB-S7 and LB-S9 hold a balancer to exactly its burst of retries") {
   BalancerConfig config = equal(3);
   config.retry_percent = 0;
   config.retry_burst = 1;
-  BalancerCourt spends("LB-S7", config);
+  BalancerCheckerFixture spends("LB-S7", config);
   for (const bool is_too_much : {false, true}) {
     spends.fails(one, 1);
     CHECK(spends.sends(n1, two, Call{spends.request, 2}) == is_too_much);
   }
-  BalancerCourt saves("LB-S9", config);
+  BalancerCheckerFixture saves("LB-S9", config);
   saves.fails(one, 1);
   CHECK(saves.tells(Status::failed));
 }
 
 TEST_CASE("LB-S9 sees a failure that is told after a late success") {
   for (const Status late : {Status::ok, Status::failed}) {
-    BalancerCourt court("LB-S9", equal(2));
-    court.picks(one);
-    court.now += 100ms;
-    court.sends(n1, two, Call{1, 2});
-    court.hears(one, late);
-    court.hears(two, Status::failed, 2);
-    CHECK(court.tells(Status::failed) == (late == Status::ok));
+    BalancerCheckerFixture fixture("LB-S9", equal(2));
+    fixture.picks(one);
+    fixture.now += 100ms;
+    fixture.sends(n1, two, Call{1, 2});
+    fixture.hears(one, late);
+    fixture.hears(two, Status::failed, 2);
+    CHECK(fixture.tells(Status::failed) == (late == Status::ok));
   }
 }
 
 TEST_CASE("LB-S10 sees an answer that comes too soon, or goes to another client") {
   for (const Duration waited : {10ms, 100ms}) {
-    BalancerCourt court("LB-S10", equal(2));
-    court.picks(one);
-    court.now += waited;
-    CHECK(court.tells(Status::failed) == (waited == 10ms));
+    BalancerCheckerFixture fixture("LB-S10", equal(2));
+    fixture.picks(one);
+    fixture.now += waited;
+    CHECK(fixture.tells(Status::failed) == (waited == 10ms));
   }
-  BalancerCourt court("LB-S10", equal(2));
-  court.picks(one);
-  court.hears(one, Status::ok);
-  CHECK(court.sends(n1, c2, Response{1, Status::ok}));
+  BalancerCheckerFixture fixture("LB-S10", equal(2));
+  fixture.picks(one);
+  fixture.hears(one, Status::ok);
+  CHECK(fixture.sends(n1, c2, Response{1, Status::ok}));
 }
 
 TEST_CASE("LB-L1 does not count the probe that has just left as failed") {
   for (const int sent : {3, 4}) {
-    BalancerCourt court("LB-L1", equal(3));
-    CHECK_FALSE(court.probes(one, sent));
-    CHECK(court.marks(one, State::down) == (sent == 3));
+    BalancerCheckerFixture fixture("LB-L1", equal(3));
+    CHECK_FALSE(fixture.probes(one, sent));
+    CHECK(fixture.marks(one, State::down) == (sent == 3));
   }
 }
 
@@ -195,9 +196,9 @@ TEST_CASE("LB-L1 sees a backend that is not probed, unless its weight is 0") {
   for (const std::uint32_t weight : {0U, 1U}) {
     BalancerConfig config = equal(2);
     config.backends.back().weight = weight;
-    BalancerCourt court("LB-L1", config);
-    court.probes(one, 3);
-    CHECK(court.picks(one) == (weight == 1));
+    BalancerCheckerFixture fixture("LB-L1", config);
+    fixture.probes(one, 3);
+    CHECK(fixture.picks(one) == (weight == 1));
   }
 }
 
@@ -206,13 +207,13 @@ TEST_CASE("LB-L1 rounds the cap up, and counts nobody who is only down") {
     BalancerConfig config = equal(backends);
     config.probe_interval = 200ms;
     config.down_after = 1;
-    BalancerCourt court("LB-L1", config);
-    CHECK_FALSE(court.probes(three, 2));
-    CHECK_FALSE(court.marks(three, State::down));
-    CHECK_FALSE(court.fails(one, 5));
-    CHECK_FALSE(court.marks(one, State::ejected));
-    CHECK_FALSE(court.fails(two, 5));
-    CHECK(court.waits(1ms) == (backends == 4));
+    BalancerCheckerFixture fixture("LB-L1", config);
+    CHECK_FALSE(fixture.probes(three, 2));
+    CHECK_FALSE(fixture.marks(three, State::down));
+    CHECK_FALSE(fixture.fails(one, 5));
+    CHECK_FALSE(fixture.marks(one, State::ejected));
+    CHECK_FALSE(fixture.fails(two, 5));
+    CHECK(fixture.waits(1ms) == (backends == 4));
   }
 }
 
@@ -220,17 +221,17 @@ TEST_CASE("LB-L1 lets a success from before an ejection end the row of ejections
   for (const Duration second : {500ms, 1000ms, 1500ms}) {
     BalancerConfig config = equal(3);
     config.probe_interval = 400ms;
-    BalancerCourt court("LB-L1", config);
-    court.picks(one);
-    court.fails(one, 5);
-    court.marks(one, State::ejected);
-    court.gets(n1, one, CallReply{1, 1, Status::ok});
-    court.now += 500ms;
-    CHECK_FALSE(court.marks(one, State::available));
-    CHECK_FALSE(court.fails(one, 5));
-    CHECK_FALSE(court.marks(one, State::ejected));
-    court.now += second;
-    CHECK(court.marks(one, State::available) == (second == 1500ms));
+    BalancerCheckerFixture fixture("LB-L1", config);
+    fixture.picks(one);
+    fixture.fails(one, 5);
+    fixture.marks(one, State::ejected);
+    fixture.gets(n1, one, CallReply{1, 1, Status::ok});
+    fixture.now += 500ms;
+    CHECK_FALSE(fixture.marks(one, State::available));
+    CHECK_FALSE(fixture.fails(one, 5));
+    CHECK_FALSE(fixture.marks(one, State::ejected));
+    fixture.now += second;
+    CHECK(fixture.marks(one, State::available) == (second == 1500ms));
   }
 }
 
@@ -238,30 +239,30 @@ TEST_CASE("LB-L1 takes errors and calls without an answer for one row") {
   for (const int errors : {3, 4}) {
     BalancerConfig config = equal(3);
     config.probe_interval = 1s;
-    BalancerCourt court("LB-L1", config);
-    court.fails(one, errors);
-    court.picks(one);
-    court.now += 200ms;
-    CHECK(court.picks(two) == (errors == 4));
+    BalancerCheckerFixture fixture("LB-L1", config);
+    fixture.fails(one, errors);
+    fixture.picks(one);
+    fixture.now += 200ms;
+    CHECK(fixture.picks(two) == (errors == 4));
   }
 }
 
 TEST_CASE("LB-L2 asks for no return while probes fail") {
   for (const bool is_probed : {true, false}) {
-    BalancerCourt court("LB-L2", equal(3));
-    court.marks(one, State::down);
-    court.probes(is_probed ? one : two, 20);
-    CHECK(court.picks(two) == !is_probed);
+    BalancerCheckerFixture fixture("LB-L2", equal(3));
+    fixture.marks(one, State::down);
+    fixture.probes(is_probed ? one : two, 20);
+    CHECK(fixture.picks(two) == !is_probed);
   }
 }
 
 TEST_CASE("LB-L3 wants an answer to each list") {
-  BalancerCourt court("LB-L3", equal(2));
-  court.adopts(equal(1).backends);
-  CHECK_FALSE(court.ends(1s));
-  court.now = 2s;
-  court.gets(n1, lister, SetBackends{0, {}});
-  CHECK(court.ends(3s));
+  BalancerCheckerFixture fixture("LB-L3", equal(2));
+  fixture.adopts(equal(1).backends);
+  CHECK_FALSE(fixture.ends(1s));
+  fixture.now = 2s;
+  fixture.gets(n1, lister, SetBackends{0, {}});
+  CHECK(fixture.ends(3s));
 }
 
 TEST_CASE("LB-L2 and LB-L3 are not judged by a run that ends while something is owed") {
@@ -285,12 +286,12 @@ TEST_CASE("LB-Q5 keeps a newcomer cold when the next one joins") {
   for (const int every : {4, 2}) {
     BalancerConfig config = equal(3);
     config.policy = Policy::least_requests;
-    BalancerCourt court("LB-Q5", config);
-    court.adopts(equal(4).backends);
-    court.adopts(equal(5).backends);
+    BalancerCheckerFixture fixture("LB-Q5", config);
+    fixture.adopts(equal(4).backends);
+    fixture.adopts(equal(5).backends);
     bool breaks = false;
     for (int i = 0; i < 200; ++i)
-      breaks = court.picks(i % every == 0 ? node_id('b', 4) : one) || breaks;
+      breaks = fixture.picks(i % every == 0 ? node_id('b', 4) : one) || breaks;
     CHECK(breaks == (every == 2));
   }
 }

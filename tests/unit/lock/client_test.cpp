@@ -16,8 +16,8 @@ KeyValue key_of(const std::string& name, Revision create_revision) {
   return {.key = name, .create_revision = create_revision};
 }
 
-struct ClientBench : Bench<LockProtocol, Client> {
-  ClientBench() { now = {}; }
+struct ClientFixture : NodeFixture<LockProtocol, Client> {
+  ClientFixture() { now = {}; }
 
   void ask_for_lease() { expire(NextRound{}); }
   void get_lease() {
@@ -48,7 +48,7 @@ struct ClientBench : Bench<LockProtocol, Client> {
 }  // namespace
 
 TEST_CASE("the key is named by the lease, put only if absent, and goes with the lease") {
-  ClientBench client;
+  ClientFixture client;
   client.get_lease();
   const auto request = client.sent<TxnRequest>();
   REQUIRE(request.has_value());
@@ -59,7 +59,7 @@ TEST_CASE("the key is named by the lease, put only if absent, and goes with the 
 }
 
 TEST_CASE("no answer: the same transaction again, with the same call") {
-  ClientBench client;
+  ClientFixture client;
   client.get_lease();
   const auto first = client.sent<TxnRequest>();
   client.expire(RequestTimeout{});
@@ -67,7 +67,7 @@ TEST_CASE("no answer: the same transaction again, with the same call") {
 }
 
 TEST_CASE("a lease that is asked for again counts from the asking that was answered") {
-  ClientBench client;
+  ClientFixture client;
   client.ask_for_lease();
   const Call first = client.sent<LeaseGrantRequest>()->call;
   client.now = 4s;
@@ -91,14 +91,14 @@ TEST_CASE("a lease that is asked for again counts from the asking that was answe
 
 TEST_CASE(
     "the lowest creation revision owns, its token is that revision, and it is shown at once") {
-  ClientBench client;
+  ClientFixture client;
   client.own();
   CHECK(client.emitted<Acquired>() == Acquired{7, granted_lease});
   CHECK(client.sent<ReadRequest>()->token == 7);
 }
 
 TEST_CASE("an answer to a repeated transaction finds the key of the first one") {
-  ClientBench client;
+  ClientFixture client;
   client.get_lease();
   client.deliver(s1, TxnResponse{.call = client.node.call,
                                  .revision = 9,
@@ -109,7 +109,7 @@ TEST_CASE("an answer to a repeated transaction finds the key of the first one") 
 }
 
 TEST_CASE("who is not first watches its predecessor only, from the revision after its reading") {
-  ClientBench client;
+  ClientFixture client;
   client.queue(7, 3);
   CHECK_FALSE(client.emitted<Acquired>().has_value());
   CHECK(client.sent<RangeRequest>()->max_create_revision == 6);
@@ -122,7 +122,7 @@ TEST_CASE("who is not first watches its predecessor only, from the revision afte
 }
 
 TEST_CASE("after the wait it looks at the queue, then at its own key, and only then enters") {
-  ClientBench client;
+  ClientFixture client;
   client.queue(7, 3);
   client.find_predecessor(9);
   client.lose_predecessor();
@@ -137,7 +137,7 @@ TEST_CASE("after the wait it looks at the queue, then at its own key, and only t
 TEST_CASE("a key that is gone, or is another one of that name, is no ticket (Jepsen, etcd 3.4.3)") {
   for (const std::vector<KeyValue>& found :
        {std::vector<KeyValue>{}, std::vector<KeyValue>{key_of("lock/6a4", 12)}}) {
-    ClientBench client;
+    ClientFixture client;
     client.queue(7, 3);
     client.find_predecessor(9);
     client.lose_predecessor();
@@ -149,7 +149,7 @@ TEST_CASE("a key that is gone, or is another one of that name, is no ticket (Jep
 }
 
 TEST_CASE("an answer that comes after the deadline lets nobody in, whatever it says") {
-  ClientBench client;
+  ClientFixture client;
   SUBCASE("first in the queue") {
     client.get_lease();
     client.now = 4900ms;
@@ -166,7 +166,7 @@ TEST_CASE("an answer that comes after the deadline lets nobody in, whatever it s
 }
 
 TEST_CASE("a canceled watch is no news: it reads the queue again") {
-  ClientBench client;
+  ClientFixture client;
   client.queue(7, 3);
   client.find_predecessor(9);
   client.deliver(
@@ -175,7 +175,7 @@ TEST_CASE("a canceled watch is no news: it reads the queue again") {
 }
 
 TEST_CASE("the deadline counts from the sending, and an answer after it does not help (LK-S6)") {
-  ClientBench client;
+  ClientFixture client;
   client.own();
   client.now = 1700ms;
   client.expire(RenewalInterval{});
@@ -192,7 +192,7 @@ TEST_CASE("the deadline counts from the sending, and an answer after it does not
 }
 
 TEST_CASE("whatever wakes an owner after its deadline, it asks the resource for nothing more") {
-  ClientBench client;
+  ClientFixture client;
   client.own();
   client.now = 5s;
   client.deliver(r1, ResourceReply{client.node.call, true, 3, 7});
@@ -201,7 +201,7 @@ TEST_CASE("whatever wakes an owner after its deadline, it asks the resource for 
 }
 
 TEST_CASE("a date that is set back does not lengthen a session") {
-  ClientBench client;
+  ClientFixture client;
   client.own();
   client.wall_clock -= 30s;
   client.now = 4900ms;
@@ -210,7 +210,7 @@ TEST_CASE("a date that is set back does not lengthen a session") {
 }
 
 TEST_CASE("a lease that the store does not know is a lost session") {
-  ClientBench client;
+  ClientFixture client;
   client.own();
   client.expire(RenewalInterval{});
   client.deliver(
@@ -219,7 +219,7 @@ TEST_CASE("a lease that the store does not know is a lost session") {
 }
 
 TEST_CASE("reading, working and writing, then the key goes if it is still its own") {
-  ClientBench client;
+  ClientFixture client;
   client.own();
   client.deliver(r1, ResourceReply{client.node.call, true, 3, 7});
   client.expire(WorkDone{});
@@ -237,7 +237,7 @@ TEST_CASE("reading, working and writing, then the key goes if it is still its ow
 }
 
 TEST_CASE("work that hangs gives the lock back") {
-  ClientBench client;
+  ClientFixture client;
   client.own();
   client.now = 4s;
   client.expire(HoldLimit{});
@@ -246,14 +246,14 @@ TEST_CASE("work that hangs gives the lock back") {
 }
 
 TEST_CASE("a refusal by the resource is the end of an ownership") {
-  ClientBench client;
+  ClientFixture client;
   client.own();
   client.deliver(r1, ResourceReply{client.node.call, false, 3, 9});
   CHECK(client.emitted<Lost>() == Lost{7});
 }
 
 TEST_CASE("answers to calls that are over change nothing") {
-  ClientBench client;
+  ClientFixture client;
   client.queue(7, 3);
   const Client before = client.node;
   client.deliver(s1, LeaseGrantResponse{1, 99, granted_ttl});

@@ -13,11 +13,11 @@ namespace {
 
 // A bench with a disk.
 template <typename Value>
-struct DiskBench : Bench<LockProtocol, Value> {
-  explicit DiskBench(NodeId self) : Bench<LockProtocol, Value>({}, self) {}
+struct DiskFixture : NodeFixture<LockProtocol, Value> {
+  explicit DiskFixture(NodeId self) : NodeFixture<LockProtocol, Value>({}, self) {}
 
   void deliver(NodeId from, const LockProtocol::Message& message) {
-    Bench<LockProtocol, Value>::deliver(from, message);
+    NodeFixture<LockProtocol, Value>::deliver(from, message);
     for (const auto& effect : this->effects) {
       const auto* const write = std::get_if<Write>(&effect);
       if (write != nullptr) disk.emplace_back(write->record);
@@ -27,8 +27,8 @@ struct DiskBench : Bench<LockProtocol, Value> {
   std::vector<LockProtocol::Record> disk;  // what was written so far
 };
 
-struct StoreBench : DiskBench<Store> {
-  StoreBench() : DiskBench(s1) {}
+struct StoreFixture : DiskFixture<Store> {
+  StoreFixture() : DiskFixture(s1) {}
 
   LeaseId grant(NodeId client, Seconds ttl) {
     deliver(client, LeaseGrantRequest{1, ttl});
@@ -51,7 +51,7 @@ RequestOp put_of(const std::string& key, LeaseId lease = 0) {
 }  // namespace
 
 TEST_CASE("each change has a revision of its own, and a key remembers those of its life") {
-  StoreBench store;
+  StoreFixture store;
   CHECK(store.put("a") == 2);
   CHECK(store.put("b") == 3);
   CHECK(store.put("a") == 4);
@@ -68,7 +68,7 @@ TEST_CASE("each change has a revision of its own, and a key remembers those of i
 }
 
 TEST_CASE("what changes nothing has no revision") {
-  StoreBench store;
+  StoreFixture store;
   store.put("a");
   store.deliver(n1, DeleteRangeRequest{1, "no such key", {}});
   CHECK(store.sent<DeleteRangeResponse>()->revision == 2);
@@ -78,7 +78,7 @@ TEST_CASE("what changes nothing has no revision") {
 }
 
 TEST_CASE("a transaction is one step: compare, then all of one list, at one revision") {
-  StoreBench store;
+  StoreFixture store;
   const TxnRequest create{1, {{.key = "a"}}, {put_of("a"), put_of("b")}, {}};
   store.deliver(n1, create);
   CHECK(store.sent<TxnResponse>()->succeeded);
@@ -90,7 +90,7 @@ TEST_CASE("a transaction is one step: compare, then all of one list, at one revi
 }
 
 TEST_CASE("each target and each result of a comparison is looked at") {
-  StoreBench store;
+  StoreFixture store;
   const LeaseId lease = store.grant(n1, 5);
   store.put("a", lease);
   store.put("a", lease);
@@ -111,7 +111,7 @@ TEST_CASE("each target and each result of a comparison is looked at") {
 }
 
 TEST_CASE("a range is half open, sorted and cut as it was asked for") {
-  StoreBench store;
+  StoreFixture store;
   for (const std::string key : {"lock/b", "lock/a", "lock/c", "lock0", "loch"}) store.put(key);
   CHECK(store.get("lock/", "lock0").size() == 3);
   store.deliver(n1, RangeRequest{.call = 1,
@@ -126,14 +126,14 @@ TEST_CASE("a range is half open, sorted and cut as it was asked for") {
 }
 
 TEST_CASE("a short TTL is raised to the least that the store grants") {
-  StoreBench store;
+  StoreFixture store;
   store.deliver(n1, LeaseGrantRequest{7, 1});
   CHECK(store.sent<LeaseGrantResponse>()->ttl == 2);
   CHECK(store.sent<LeaseGrantResponse>()->call == 7);
 }
 
 TEST_CASE("keys go with their lease, whether it expires or is revoked, and at one revision") {
-  StoreBench store;
+  StoreFixture store;
   const LeaseId lease = store.grant(n1, 5);
   store.put("a", lease);
   store.put("b", lease);
@@ -152,7 +152,7 @@ TEST_CASE("keys go with their lease, whether it expires or is revoked, and at on
 }
 
 TEST_CASE("a key that is put again belongs to the lease of the last put") {
-  StoreBench store;
+  StoreFixture store;
   const LeaseId first = store.grant(n1, 5);
   const LeaseId second = store.grant(n2, 5);
   store.put("a", first);
@@ -164,7 +164,7 @@ TEST_CASE("a key that is put again belongs to the lease of the last put") {
 }
 
 TEST_CASE("a lease that has ended cannot be kept alive, and nothing can be put with it") {
-  StoreBench store;
+  StoreFixture store;
   const LeaseId lease = store.grant(n1, 5);
   store.deliver(n1, LeaseKeepAliveRequest{1, lease});
   CHECK(store.sent<LeaseKeepAliveResponse>()->ttl == 5);
@@ -179,7 +179,7 @@ TEST_CASE("a lease that has ended cannot be kept alive, and nothing can be put w
 }
 
 TEST_CASE("a watch tells what came since its revision, each change once") {
-  StoreBench store;
+  StoreFixture store;
   store.put("a");
   store.put("b");
   store.deliver(n1, DeleteRangeRequest{1, "a", {}});
@@ -202,7 +202,7 @@ TEST_CASE("a watch tells what came since its revision, each change once") {
 }
 
 TEST_CASE("a watch from before a compaction is canceled, and says from where one can begin") {
-  StoreBench store;
+  StoreFixture store;
   store.put("a");
   store.put("a");
   store.put("a");
@@ -218,7 +218,7 @@ TEST_CASE("a watch from before a compaction is canceled, and says from where one
 }
 
 TEST_CASE("a sort target without an order ascends, and a zero byte is no end") {
-  StoreBench store;
+  StoreFixture store;
   store.put("b");
   store.put("a");
   store.deliver(
@@ -228,7 +228,7 @@ TEST_CASE("a sort target without an order ascends, and a zero byte is no end") {
 }
 
 TEST_CASE("a transaction that would change a key twice is refused, whichever list is done") {
-  StoreBench store;
+  StoreFixture store;
   store.deliver(n1, TxnRequest{.success = {put_of("a"), put_of("a")}});
   CHECK(store.sent<TxnResponse>()->error == duplicate_key);
   const RequestOp removal{.request = RequestKind::delete_range, .key = "a", .range_end = "c"};
@@ -238,12 +238,12 @@ TEST_CASE("a transaction that would change a key twice is refused, whichever lis
 }
 
 TEST_CASE("nothing that the store has answered is lost with its memory") {
-  StoreBench store;
+  StoreFixture store;
   const LeaseId lease = store.grant(n1, 5);
   store.put("a", lease);
   store.put("b");
   store.deliver(n1, DeleteRangeRequest{1, "b", {}});
-  StoreBench again;
+  StoreFixture again;
   again.start(store.disk);
   CHECK(again.node.keys == store.node.keys);
   CHECK(again.node.leases == store.node.leases);
@@ -254,7 +254,7 @@ TEST_CASE("nothing that the store has answered is lost with its memory") {
 }
 
 TEST_CASE("a change is on the disk before anybody is told") {
-  StoreBench store;
+  StoreFixture store;
   store.deliver(n1, WatchCreateRequest{1, "a", {}, 0});
   store.deliver(n2, PutRequest{1, "a", {}, 0});
   CHECK(store.place_of<Write>() < store.place_of<Sync>());
@@ -264,7 +264,7 @@ TEST_CASE("a change is on the disk before anybody is told") {
 }
 
 TEST_CASE("the resource serves equal and higher tokens, and refuses lower ones, reads too") {
-  DiskBench<Resource> resource(r1);
+  DiskFixture<Resource> resource(r1);
   resource.deliver(n1, WriteRequest{1, 11, 5});
   resource.deliver(n1, WriteRequest{2, 11, 6});
   CHECK(resource.sent<ResourceReply>()->accepted);
@@ -276,14 +276,14 @@ TEST_CASE("the resource serves equal and higher tokens, and refuses lower ones, 
   resource.deliver(n1, ReadRequest{4, 11});
   CHECK_FALSE(resource.sent<ResourceReply>()->accepted);
   CHECK(resource.node.value == 6);
-  DiskBench<Resource> again(r1);
+  DiskFixture<Resource> again(r1);
   again.start(resource.disk);
   CHECK(again.node.value == 6);
   CHECK(again.node.highest_token == 14);
 }
 
 TEST_CASE("a write that comes again changes nothing, and is answered") {
-  DiskBench<Resource> resource(r1);
+  DiskFixture<Resource> resource(r1);
   resource.deliver(n1, WriteRequest{1, 11, 5});
   resource.deliver(n1, WriteRequest{2, 11, 6});
   resource.deliver(n1, WriteRequest{1, 11, 5});

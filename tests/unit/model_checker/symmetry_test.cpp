@@ -231,10 +231,10 @@ void check_way(const Exploration& exploration, const Implementation& nodes,
     REQUIRE(found.has_value());
     again.push_back(*found);
   }
-  properties::Monitor monitor(properties);
+  properties::RunChecker monitor(properties);
   other.tell(again, monitor);
   CHECK(monitor.any_broken());
-  properties::Monitor same(properties);
+  properties::RunChecker same(properties);
   found_by.tell(path, same);
   CHECK(same.any_broken());
 }

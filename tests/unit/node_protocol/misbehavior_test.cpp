@@ -149,7 +149,7 @@ TEST_CASE("too many effects in one answer are refused") {
 TEST_CASE("endless effects at one instant end the run") {
   const problem::Recording run = run_program(answering(
       R"({"effects":[{"set_timer":{"timer":{"type":"ElectionTimeout"},"after_ns":0}}]})"));
-  CHECK(run.result.ending.exhausted);
+  CHECK(run.result.run_end.exhausted);
   CHECK_FALSE(run.result.failure);
 }
 

@@ -15,7 +15,7 @@ namespace dsys::properties {
 namespace {
 
 struct Fallen {
-  static constexpr std::array heeds{EventKind::crash};
+  static constexpr std::array event_filter{EventKind::crash};
   static inline int events_shown = 0;
   std::set<NodeId> nodes;
 
@@ -62,34 +62,34 @@ Event fall_of(unsigned node, unsigned number = 0) {
 
 TEST_CASE("a fact that two judges need is kept once, and shown only what it heeds") {
   Fallen::events_shown = 0;
-  Monitor monitor(about_falls());
-  monitor.observe(fall_of(1));
-  monitor.observe({.kind = EventKind::timer});
+  RunChecker run_checker(about_falls());
+  run_checker.observe(fall_of(1));
+  run_checker.observe({.kind = EventKind::timer});
   CHECK(Fallen::events_shown == 1);
 }
 
 TEST_CASE("observe finds the event in the facts, and observe_before does not") {
-  Monitor monitor(about_falls());
-  monitor.observe(fall_of(1, 1));
-  monitor.observe(fall_of(2, 2));
-  monitor.observe(fall_of(1, 3));
-  CHECK(monitor.verdicts()[0].event == 2);
-  CHECK(monitor.verdicts()[1].event == 3);
+  RunChecker run_checker(about_falls());
+  run_checker.observe(fall_of(1, 1));
+  run_checker.observe(fall_of(2, 2));
+  run_checker.observe(fall_of(1, 3));
+  CHECK(run_checker.verdicts()[0].event == 2);
+  CHECK(run_checker.verdicts()[1].event == 3);
 }
 
 TEST_CASE("the clone of a judge goes on with facts of its own") {
-  Judge judge(about_falls()[0]);
-  judge.observe(fall_of(1));
-  const auto clone = judge.clone();
-  CHECK(encoded(*clone) == encoded(judge));
+  Checker checker(about_falls()[0]);
+  checker.observe(fall_of(1));
+  const auto clone = checker.clone();
+  CHECK(encoded(*clone) == encoded(checker));
   CHECK(clone->observe(fall_of(2)).has_value());
-  CHECK_FALSE(judge.observe(fall_of(1)).has_value());
-  CHECK_FALSE(Judge(about_falls()[1]).clone());
+  CHECK_FALSE(checker.observe(fall_of(1)).has_value());
+  CHECK_FALSE(Checker(about_falls()[1]).clone());
 }
 
 TEST_CASE("a judge is renamed together with its facts") {
-  Judge one(about_falls()[0]);
-  Judge other(about_falls()[0]);
+  Checker one(about_falls()[0]);
+  Checker other(about_falls()[0]);
   one.observe(fall_of(1));
   other.observe(fall_of(2));
   const Renaming swap({node_id('n', 1), node_id('n', 2)}, {node_id('n', 2), node_id('n', 1)});
@@ -99,16 +99,16 @@ TEST_CASE("a judge is renamed together with its facts") {
 
 TEST_CASE("what an allowance hides is missing from its judge's facts alone, in each run anew") {
   std::vector<Property> all = about_falls();
-  allow(all, "T-1", [events = 0](const Event& event, Judge& strict) mutable {
+  allow(all, "T-1", [events = 0](const Event& event, Checker& strict) mutable {
     return ++events == 1 ? std::nullopt : strict.observe(event);
   });
   for (int run = 0; run < 2; ++run) {
-    Monitor monitor(all);
-    monitor.observe(fall_of(1, 1));
-    monitor.observe(fall_of(2, 2));
-    monitor.observe(fall_of(1, 3));
-    CHECK(monitor.verdicts()[0].event == 3);
-    CHECK(monitor.verdicts()[1].event == 3);
+    RunChecker run_checker(all);
+    run_checker.observe(fall_of(1, 1));
+    run_checker.observe(fall_of(2, 2));
+    run_checker.observe(fall_of(1, 3));
+    CHECK(run_checker.verdicts()[0].event == 3);
+    CHECK(run_checker.verdicts()[1].event == 3);
   }
 }
 

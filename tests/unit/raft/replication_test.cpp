@@ -1,4 +1,4 @@
-#include "tests/unit/raft/server_bench.hpp"
+#include "tests/unit/raft/server_fixture.hpp"
 
 #include <doctest/doctest.h>
 
@@ -25,16 +25,16 @@ AppendEntries append(Term term, Index prev_log_index, Term prev_log_term,
 }
 
 // n1 leads three servers in that term, with a log of these terms; nothing is acknowledged yet.
-ServerBench leader(const std::vector<Term>& terms, Term term) {
-  ServerBench bench;
-  bench.give_log(terms);
-  bench.node.current_term = term;
-  bench.node.role = Role::leader;
-  bench.node.leader = n1;
-  bench.node.term_start = terms.size() + 1;
+ServerFixture leader(const std::vector<Term>& terms, Term term) {
+  ServerFixture fixture;
+  fixture.give_log(terms);
+  fixture.node.current_term = term;
+  fixture.node.role = Role::leader;
+  fixture.node.leader = n1;
+  fixture.node.term_start = terms.size() + 1;
   const Index next = terms.size() + 1;
-  bench.node.progress = {{n2, {.next_index = next}}, {n3, {.next_index = next}}};
-  return bench;
+  fixture.node.progress = {{n2, {.next_index = next}}, {n3, {.next_index = next}}};
+  return fixture;
 }
 
 AppendEntriesReply agreed(Term term, Index match_index, Round round = 0) {
@@ -44,163 +44,163 @@ AppendEntriesReply agreed(Term term, Index match_index, Round round = 0) {
 }  // namespace
 
 TEST_CASE("an append is written and synced before it is confirmed") {
-  ServerBench bench;
-  bench.deliver(n2, append(1, 0, 0, {1}));
-  REQUIRE(bench.sent<AppendEntriesReply>()->success);
-  CHECK(bench.place_of<Sync>() < bench.place_of<Send>());
-  CHECK(terms_of(bench.node.log) == std::vector<Term>{1});
+  ServerFixture fixture;
+  fixture.deliver(n2, append(1, 0, 0, {1}));
+  REQUIRE(fixture.sent<AppendEntriesReply>()->success);
+  CHECK(fixture.place_of<Sync>() < fixture.place_of<Send>());
+  CHECK(terms_of(fixture.node.log) == std::vector<Term>{1});
 }
 
 TEST_CASE("an append of an earlier term is refused and restarts no timer (5.1)") {
-  ServerBench bench;
-  bench.node.current_term = 3;
-  bench.deliver(n2, append(2, 0, 0, {2}));
-  CHECK_FALSE(bench.sent<AppendEntriesReply>()->success);
-  CHECK(bench.sent<AppendEntriesReply>()->term == 3);
-  CHECK_FALSE(bench.sets_election_timer());
-  CHECK(bench.node.log.empty());
+  ServerFixture fixture;
+  fixture.node.current_term = 3;
+  fixture.deliver(n2, append(2, 0, 0, {2}));
+  CHECK_FALSE(fixture.sent<AppendEntriesReply>()->success);
+  CHECK(fixture.sent<AppendEntriesReply>()->term == 3);
+  CHECK_FALSE(fixture.sets_election_timer());
+  CHECK(fixture.node.log.empty());
 }
 
 TEST_CASE("an append that does not fit is refused with a hint over the whole term (5.3)") {
-  ServerBench bench;
-  bench.give_log({1, 2, 2, 2});
-  bench.deliver(n2, append(3, 4, 3, {3}));
-  CHECK(bench.sent<AppendEntriesReply>()->conflict_term == 2);
-  CHECK(bench.sent<AppendEntriesReply>()->conflict_index == 2);
-  bench.deliver(n2, append(3, 9, 3, {3}));
-  CHECK(bench.sent<AppendEntriesReply>()->conflict_term == 0);
-  CHECK(bench.sent<AppendEntriesReply>()->conflict_index == 5);
+  ServerFixture fixture;
+  fixture.give_log({1, 2, 2, 2});
+  fixture.deliver(n2, append(3, 4, 3, {3}));
+  CHECK(fixture.sent<AppendEntriesReply>()->conflict_term == 2);
+  CHECK(fixture.sent<AppendEntriesReply>()->conflict_index == 2);
+  fixture.deliver(n2, append(3, 9, 3, {3}));
+  CHECK(fixture.sent<AppendEntriesReply>()->conflict_term == 0);
+  CHECK(fixture.sent<AppendEntriesReply>()->conflict_index == 5);
 }
 
 TEST_CASE("only a conflict deletes entries: an old append leaves the rest of the log alone") {
-  ServerBench bench;
-  bench.give_log({1, 1, 1});
-  bench.deliver(n2, append(1, 0, 0, {1}));
-  CHECK(terms_of(bench.node.log) == std::vector<Term>{1, 1, 1});
-  CHECK(bench.sent<AppendEntriesReply>()->match_index == 1);
-  bench.deliver(n2, append(2, 1, 1, {2}));
-  CHECK(terms_of(bench.node.log) == std::vector<Term>{1, 2});
+  ServerFixture fixture;
+  fixture.give_log({1, 1, 1});
+  fixture.deliver(n2, append(1, 0, 0, {1}));
+  CHECK(terms_of(fixture.node.log) == std::vector<Term>{1, 1, 1});
+  CHECK(fixture.sent<AppendEntriesReply>()->match_index == 1);
+  fixture.deliver(n2, append(2, 1, 1, {2}));
+  CHECK(terms_of(fixture.node.log) == std::vector<Term>{1, 2});
 }
 
 TEST_CASE("a follower commits no further than this message has verified") {
-  ServerBench bench;
-  bench.give_log({1, 1});
-  bench.deliver(n2, append(2, 1, 1, {}, 2));
-  CHECK(bench.node.commit_index == 1);
-  bench.deliver(n2, append(2, 1, 1, {2, 2}, 9));
-  CHECK(bench.node.commit_index == 3);
+  ServerFixture fixture;
+  fixture.give_log({1, 1});
+  fixture.deliver(n2, append(2, 1, 1, {}, 2));
+  CHECK(fixture.node.commit_index == 1);
+  fixture.deliver(n2, append(2, 1, 1, {2, 2}, 9));
+  CHECK(fixture.node.commit_index == 3);
 }
 
 TEST_CASE("the commit index never falls") {
-  ServerBench bench;
-  bench.give_log({1, 1});
-  bench.deliver(n2, append(1, 2, 1, {}, 2));
-  bench.deliver(n2, append(1, 0, 0, {}, 0));
-  CHECK(bench.node.commit_index == 2);
+  ServerFixture fixture;
+  fixture.give_log({1, 1});
+  fixture.deliver(n2, append(1, 2, 1, {}, 2));
+  fixture.deliver(n2, append(1, 0, 0, {}, 0));
+  CHECK(fixture.node.commit_index == 2);
 }
 
 TEST_CASE("an entry of an earlier term is not committed by counting copies (5.4.2)") {
-  ServerBench bench = leader({1, 2}, 3);
-  bench.deliver(n2, agreed(3, 2));
-  CHECK(bench.node.commit_index == 0);
-  bench.node.log.push_back({3, Command{}});
-  bench.deliver(n2, agreed(3, 3));
-  CHECK(bench.node.commit_index == 3);
+  ServerFixture fixture = leader({1, 2}, 3);
+  fixture.deliver(n2, agreed(3, 2));
+  CHECK(fixture.node.commit_index == 0);
+  fixture.node.log.push_back({3, Command{}});
+  fixture.deliver(n2, agreed(3, 3));
+  CHECK(fixture.node.commit_index == 3);
 }
 
 TEST_CASE("an answer vouches for what it saw, not for what was appended since") {
-  ServerBench bench = leader({1}, 1);
-  bench.node.log.push_back({1, Command{}});
-  bench.deliver(n2, agreed(1, 1));
-  CHECK(bench.node.commit_index == 1);
+  ServerFixture fixture = leader({1}, 1);
+  fixture.node.log.push_back({1, Command{}});
+  fixture.deliver(n2, agreed(1, 1));
+  CHECK(fixture.node.commit_index == 1);
 }
 
 TEST_CASE("a leader steps back to where the logs can agree, in one step") {
-  ServerBench bench = leader({1, 1, 3, 3}, 3);
-  bench.deliver(n2, AppendEntriesReply{.term = 3, .conflict_index = 2, .conflict_term = 2});
-  CHECK(bench.sent<AppendEntries>(n2)->prev_log_index == 1);
-  bench.deliver(n3, AppendEntriesReply{.term = 3, .conflict_index = 1, .conflict_term = 1});
-  CHECK(bench.sent<AppendEntries>(n3)->prev_log_index == 2);
-  CHECK(bench.sent<AppendEntries>(n3)->entries.size() == 2);
+  ServerFixture fixture = leader({1, 1, 3, 3}, 3);
+  fixture.deliver(n2, AppendEntriesReply{.term = 3, .conflict_index = 2, .conflict_term = 2});
+  CHECK(fixture.sent<AppendEntries>(n2)->prev_log_index == 1);
+  fixture.deliver(n3, AppendEntriesReply{.term = 3, .conflict_index = 1, .conflict_term = 1});
+  CHECK(fixture.sent<AppendEntries>(n3)->prev_log_index == 2);
+  CHECK(fixture.sent<AppendEntries>(n3)->entries.size() == 2);
 }
 
 TEST_CASE("an answer of a later term deposes the leader, one of an earlier term is ignored") {
-  ServerBench bench = leader({1}, 2);
-  bench.deliver(n2, agreed(1, 1));
-  CHECK(bench.node.progress.at(n2).match_index == 0);
-  bench.deliver(n2, AppendEntriesReply{.term = 5});
-  CHECK(bench.node.role == Role::follower);
-  CHECK(bench.node.current_term == 5);
+  ServerFixture fixture = leader({1}, 2);
+  fixture.deliver(n2, agreed(1, 1));
+  CHECK(fixture.node.progress.at(n2).match_index == 0);
+  fixture.deliver(n2, AppendEntriesReply{.term = 5});
+  CHECK(fixture.node.role == Role::follower);
+  CHECK(fixture.node.current_term == 5);
 }
 
 TEST_CASE("nonsense in an answer does no harm") {
-  ServerBench bench = leader({1}, 1);
-  bench.deliver(n2, agreed(1, 1'000'000));
-  CHECK(bench.node.commit_index == 0);
-  bench.deliver(n3, AppendEntriesReply{.term = 1, .conflict_index = 1'000'000});
-  CHECK(bench.node.progress.at(n3).next_index == 2);
-  bench.deliver(c1, agreed(1, 1));
-  CHECK(bench.node.role == Role::leader);
+  ServerFixture fixture = leader({1}, 1);
+  fixture.deliver(n2, agreed(1, 1'000'000));
+  CHECK(fixture.node.commit_index == 0);
+  fixture.deliver(n3, AppendEntriesReply{.term = 1, .conflict_index = 1'000'000});
+  CHECK(fixture.node.progress.at(n3).next_index == 2);
+  fixture.deliver(c1, agreed(1, 1));
+  CHECK(fixture.node.role == Role::leader);
 }
 
 TEST_CASE("a read waits for a majority of a round that began after it came (thesis 6.4)") {
-  ServerBench bench = leader({1}, 1);
-  bench.node.term_start = 1;
-  bench.deliver(n2, agreed(1, 1));
-  bench.deliver(c1, ClientRequest{{c1, 1, Operation::get, "x", 0}});
-  CHECK_FALSE(bench.sent<ClientReply>());
-  bench.deliver(n2, agreed(1, 1, 0));
-  CHECK_FALSE(bench.sent<ClientReply>());
-  bench.deliver(n2, agreed(1, 1, 1));
-  REQUIRE(bench.sent<ClientReply>(c1));
-  CHECK(bench.sent<ClientReply>(c1)->status == Status::ok);
+  ServerFixture fixture = leader({1}, 1);
+  fixture.node.term_start = 1;
+  fixture.deliver(n2, agreed(1, 1));
+  fixture.deliver(c1, ClientRequest{{c1, 1, Operation::get, "x", 0}});
+  CHECK_FALSE(fixture.sent<ClientReply>());
+  fixture.deliver(n2, agreed(1, 1, 0));
+  CHECK_FALSE(fixture.sent<ClientReply>());
+  fixture.deliver(n2, agreed(1, 1, 1));
+  REQUIRE(fixture.sent<ClientReply>(c1));
+  CHECK(fixture.sent<ClientReply>(c1)->status == Status::ok);
 }
 
 TEST_CASE("a read waits for the first entry of the leader's own term") {
-  ServerBench bench = leader({1}, 2);
-  bench.node.log.push_back({2, Command{}});
-  bench.deliver(c1, ClientRequest{{c1, 1, Operation::get, "x", 0}});
-  bench.deliver(n2, agreed(2, 1, 1));
-  CHECK_FALSE(bench.sent<ClientReply>());
-  bench.deliver(n2, agreed(2, 2, 1));
-  CHECK(bench.sent<ClientReply>(c1));
+  ServerFixture fixture = leader({1}, 2);
+  fixture.node.log.push_back({2, Command{}});
+  fixture.deliver(c1, ClientRequest{{c1, 1, Operation::get, "x", 0}});
+  fixture.deliver(n2, agreed(2, 1, 1));
+  CHECK_FALSE(fixture.sent<ClientReply>());
+  fixture.deliver(n2, agreed(2, 2, 1));
+  CHECK(fixture.sent<ClientReply>(c1));
 }
 
 TEST_CASE("a follower sends a client to the leader") {
-  ServerBench bench;
-  bench.node.leader = n2;
-  bench.deliver(c1, ClientRequest{{c1, 1, Operation::put, "x", 1}});
-  CHECK(bench.sent<ClientReply>() == ClientReply{1, Status::not_leader, {}, n2});
+  ServerFixture fixture;
+  fixture.node.leader = n2;
+  fixture.deliver(c1, ClientRequest{{c1, 1, Operation::put, "x", 1}});
+  CHECK(fixture.sent<ClientReply>() == ClientReply{1, Status::not_leader, {}, n2});
 }
 
 TEST_CASE("a retried command is answered from the session and not appended again (thesis 6.3)") {
-  ServerBench bench = leader({1}, 1);
-  bench.node.machine.apply({c1, 4, Operation::add, "x", 5});
-  bench.deliver(c1, ClientRequest{{c1, 4, Operation::add, "x", 5}});
-  CHECK(bench.sent<ClientReply>()->value == 5);
-  CHECK(bench.node.log.size() == 1);
+  ServerFixture fixture = leader({1}, 1);
+  fixture.node.machine.apply({c1, 4, Operation::add, "x", 5});
+  fixture.deliver(c1, ClientRequest{{c1, 4, Operation::add, "x", 5}});
+  CHECK(fixture.sent<ClientReply>()->value == 5);
+  CHECK(fixture.node.log.size() == 1);
 }
 
 TEST_CASE("a restart rebuilds term, vote and log from the disk, and syncs before it promises") {
-  ServerBench bench;
-  bench.start({HardState{2, n3}, AppendEntry{1, {1, {}}}, AppendEntry{2, {1, {}}}, TruncateFrom{2},
-               AppendEntry{2, {2, {}}}});
-  CHECK(bench.node.current_term == 2);
-  CHECK(bench.node.voted_for == n3);
-  CHECK(terms_of(bench.node.log) == std::vector<Term>{1, 2});
+  ServerFixture fixture;
+  fixture.start({HardState{2, n3}, AppendEntry{1, {1, {}}}, AppendEntry{2, {1, {}}},
+                 TruncateFrom{2}, AppendEntry{2, {2, {}}}});
+  CHECK(fixture.node.current_term == 2);
+  CHECK(fixture.node.voted_for == n3);
+  CHECK(terms_of(fixture.node.log) == std::vector<Term>{1, 2});
   // What was read back may have been written without a sync before the process died.
-  bench.deliver(n3, append(2, 2, 2, {}));
-  CHECK(bench.place_of<Sync>() < bench.place_of<Send>());
+  fixture.deliver(n3, append(2, 2, 2, {}));
+  CHECK(fixture.place_of<Sync>() < fixture.place_of<Send>());
 }
 
 TEST_CASE("a leader hands over once the successor has the whole log (thesis 3.10)") {
-  ServerBench bench = leader({1}, 1);
-  bench.deliver(node_id('o', 1), TransferLeadership{n2});
-  CHECK_FALSE(bench.sent<TimeoutNow>());
-  bench.deliver(n2, agreed(1, 1));
-  CHECK(bench.sent<TimeoutNow>(n2) == TimeoutNow{1});
-  bench.deliver(c1, ClientRequest{{c1, 1, Operation::put, "x", 1}});
-  CHECK(bench.sent<ClientReply>()->leader == n2);
+  ServerFixture fixture = leader({1}, 1);
+  fixture.deliver(node_id('o', 1), TransferLeadership{n2});
+  CHECK_FALSE(fixture.sent<TimeoutNow>());
+  fixture.deliver(n2, agreed(1, 1));
+  CHECK(fixture.sent<TimeoutNow>(n2) == TimeoutNow{1});
+  fixture.deliver(c1, ClientRequest{{c1, 1, Operation::put, "x", 1}});
+  CHECK(fixture.sent<ClientReply>()->leader == n2);
 }
 
 }  // namespace dsys::raft

@@ -14,9 +14,9 @@
 namespace dsys::service {
 namespace {
 
-class RegistryBench : public Bench<ServiceProtocol, Registry> {
+class RegistryFixture : public NodeFixture<ServiceProtocol, Registry> {
  public:
-  RegistryBench() : Bench({.config = {.revisions_kept = 3}}) { start(); }
+  RegistryFixture() : NodeFixture({.config = {.revisions_kept = 3}}) { start(); }
 
   void enter(const Instance& one) { deliver(one.address, Registration{"stock", one}); }
   Instances list(Revision revision = 0) {
@@ -25,10 +25,10 @@ class RegistryBench : public Bench<ServiceProtocol, Registry> {
   }
 };
 
-class CallerBench : public Bench<ServiceProtocol, Caller> {
+class CallerFixture : public NodeFixture<ServiceProtocol, Caller> {
  public:
-  explicit CallerBench(ServiceConfig config = {}, const InstanceList& list = {at_p1})
-      : Bench({.config = std::move(config)}) {
+  explicit CallerFixture(ServiceConfig config = {}, const InstanceList& list = {at_p1})
+      : NodeFixture({.config = std::move(config)}) {
     start();
     deliver(r1, Instances{"stock", 5, list});
   }
@@ -46,123 +46,123 @@ class CallerBench : public Bench<ServiceProtocol, Caller> {
 // --- The registry ---
 
 TEST_CASE("a renewal prolongs the lease, and makes no revision") {
-  RegistryBench bench;
-  bench.enter(at_p1);
-  const Instances before = bench.list();
-  bench.enter(at_p1);
-  CHECK(bench.timer_set<LeaseEnd>() == 1s);
-  CHECK(bench.list() == before);
+  RegistryFixture fixture;
+  fixture.enter(at_p1);
+  const Instances before = fixture.list();
+  fixture.enter(at_p1);
+  CHECK(fixture.timer_set<LeaseEnd>() == 1s);
+  CHECK(fixture.list() == before);
 }
 
 TEST_CASE("a registration that is overtaken by its goodbye lists nobody") {
-  RegistryBench bench;
-  bench.deliver(p1, Deregistration{at_p1.id});
-  bench.enter(at_p1);
-  CHECK(bench.list().instances.empty());
+  RegistryFixture fixture;
+  fixture.deliver(p1, Deregistration{at_p1.id});
+  fixture.enter(at_p1);
+  CHECK(fixture.list().instances.empty());
 }
 
 TEST_CASE("an old revision keeps its list until it is compacted") {
-  RegistryBench bench;
-  bench.enter(at_p1);
-  const Instances old = bench.list();
-  bench.expire(LeaseEnd{at_p1.id});
-  bench.enter(at_p2);
-  CHECK(bench.list(old.revision) == old);
-  bench.enter(at_p1);
-  bench.deliver(c1, Watch{"stock", old.revision});
-  CHECK(bench.sent<Compacted>(c1) == Compacted{"stock", old.revision});
+  RegistryFixture fixture;
+  fixture.enter(at_p1);
+  const Instances old = fixture.list();
+  fixture.expire(LeaseEnd{at_p1.id});
+  fixture.enter(at_p2);
+  CHECK(fixture.list(old.revision) == old);
+  fixture.enter(at_p1);
+  fixture.deliver(c1, Watch{"stock", old.revision});
+  CHECK(fixture.sent<Compacted>(c1) == Compacted{"stock", old.revision});
 }
 
 TEST_CASE("a watch outlasts changes of other services, and is answered once") {
-  RegistryBench bench;
-  const Revision since = bench.list().revision;
-  bench.deliver(c1, Watch{"stock", since});
+  RegistryFixture fixture;
+  const Revision since = fixture.list().revision;
+  fixture.deliver(c1, Watch{"stock", since});
   for (const char* const id : {"a", "b", "c", "d"})
-    bench.deliver(p2, Registration{"mail", {id, p2}});
-  bench.enter(at_p1);
-  CHECK(bench.sent<Changes>(c1) == Changes{"stock", since, since + 5, {at_p1}, {}});
-  bench.enter(at_p2);
-  CHECK_FALSE(bench.sent<Changes>().has_value());
+    fixture.deliver(p2, Registration{"mail", {id, p2}});
+  fixture.enter(at_p1);
+  CHECK(fixture.sent<Changes>(c1) == Changes{"stock", since, since + 5, {at_p1}, {}});
+  fixture.enter(at_p2);
+  CHECK_FALSE(fixture.sent<Changes>().has_value());
 }
 
 // --- The caller ---
 
 TEST_CASE("a call is given the time that is left, less the way") {
-  CallerBench bench;
-  bench.ask(Action::look, 70ms);
-  CHECK(bench.sent<Call>(p1).value().within == 50ms);
-  CHECK(bench.timer_set<CallTimeout>() == 70ms);
-  bench.ask(Action::look, 20ms);
-  CHECK(bench.status() == Status::unavailable);
+  CallerFixture fixture;
+  fixture.ask(Action::look, 70ms);
+  CHECK(fixture.sent<Call>(p1).value().within == 50ms);
+  CHECK(fixture.timer_set<CallTimeout>() == 70ms);
+  fixture.ask(Action::look, 20ms);
+  CHECK(fixture.status() == Status::unavailable);
 }
 
 TEST_CASE("a charge without an answer goes to the other instance with the same key") {
-  CallerBench bench({}, {at_p1, at_p2});
-  bench.ask(Action::charge);
-  const Call first = bench.sent<Call>().value();
-  const NodeId other = bench.sent<Call>(p1) ? p2 : p1;
-  bench.expire(CallTimeout{1, 1});
-  bench.expire(RetryPause{1});
+  CallerFixture fixture({}, {at_p1, at_p2});
+  fixture.ask(Action::charge);
+  const Call first = fixture.sent<Call>().value();
+  const NodeId other = fixture.sent<Call>(p1) ? p2 : p1;
+  fixture.expire(CallTimeout{1, 1});
+  fixture.expire(RetryPause{1});
   CHECK_FALSE(first.key.empty());
-  CHECK(bench.sent<Call>(other).value().key == first.key);
+  CHECK(fixture.sent<Call>(other).value().key == first.key);
 }
 
 TEST_CASE("without keys a charge is repeated if it was refused, and else is unknown") {
-  CallerBench bench({.knows_keys = false});
-  bench.ask(Action::charge);
-  bench.deliver(p1, CallReply{1, 1, Status::refused});
-  REQUIRE(bench.timer_set<RetryPause>().has_value());
-  bench.expire(RetryPause{1});
-  bench.expire(CallTimeout{1, 2});
-  CHECK(bench.status() == Status::unknown);
+  CallerFixture fixture({.knows_keys = false});
+  fixture.ask(Action::charge);
+  fixture.deliver(p1, CallReply{1, 1, Status::refused});
+  REQUIRE(fixture.timer_set<RetryPause>().has_value());
+  fixture.expire(RetryPause{1});
+  fixture.expire(CallTimeout{1, 2});
+  CHECK(fixture.status() == Status::unknown);
 }
 
 TEST_CASE("a good time saves up no more retries than the burst") {
-  CallerBench bench({.retry_burst = 1});
-  for (int i = 0; i < 50; ++i) bench.ask();
-  bench.deliver(p1, CallReply{1, 1, Status::refused});
-  CHECK(bench.timer_set<RetryPause>().has_value());
-  bench.deliver(p1, CallReply{2, 1, Status::refused});
-  CHECK(bench.status() == Status::unavailable);
+  CallerFixture fixture({.retry_burst = 1});
+  for (int i = 0; i < 50; ++i) fixture.ask();
+  fixture.deliver(p1, CallReply{1, 1, Status::refused});
+  CHECK(fixture.timer_set<RetryPause>().has_value());
+  fixture.deliver(p1, CallReply{2, 1, Status::refused});
+  CHECK(fixture.status() == Status::unavailable);
 }
 
 TEST_CASE("a breaker opens, lets one probe through after its time, and closes") {
-  CallerBench bench({.attempts = 1, .open_after = 1});
+  CallerFixture fixture({.attempts = 1, .open_after = 1});
   const auto calls = [&] {
-    bench.ask();
-    return bench.sent<Call>(p1).has_value();
+    fixture.ask();
+    return fixture.sent<Call>(p1).has_value();
   };
   CHECK(calls());
-  bench.expire(CallTimeout{1, 1});
+  fixture.expire(CallTimeout{1, 1});
   CHECK_FALSE(calls());
-  bench.now += 500ms;
+  fixture.now += 500ms;
   CHECK(calls());
   CHECK_FALSE(calls());
-  bench.deliver(p1, CallReply{3, 1, Status::ok});
+  fixture.deliver(p1, CallReply{3, 1, Status::ok});
   CHECK(calls());
   CHECK(calls());
 }
 
 TEST_CASE("half of the instances may go; that all do is doubted for the grace time") {
-  CallerBench bench({}, {at_p1, at_p2});
-  bench.deliver(r1, Changes{"stock", 5, 6, {}, {at_p1.id}});
-  CHECK(bench.node.believed(bench.now) == std::set{p2});
-  bench.deliver(r1, Instances{"stock", 7, {}});
-  CHECK(bench.node.believed(bench.now) == std::set{p1, p2});
-  CHECK(bench.node.believed(bench.now + 2s).empty());
+  CallerFixture fixture({}, {at_p1, at_p2});
+  fixture.deliver(r1, Changes{"stock", 5, 6, {}, {at_p1.id}});
+  CHECK(fixture.node.believed(fixture.now) == std::set{p2});
+  fixture.deliver(r1, Instances{"stock", 7, {}});
+  CHECK(fixture.node.believed(fixture.now) == std::set{p1, p2});
+  CHECK(fixture.node.believed(fixture.now + 2s).empty());
 }
 
 // --- An instance ---
 
 TEST_CASE("an instance renews its lease only while it serves") {
-  Bench<ServiceProtocol, Provider> bench({}, p1);
-  bench.start();
-  CHECK_FALSE(bench.sent<Registration>().has_value());
-  bench.expire(PhaseEnd{});
-  CHECK(bench.sent<Registration>().value().instance == at_p1);
-  bench.expire(Hang{});
-  bench.expire(RenewInterval{});
-  CHECK_FALSE(bench.sent<Registration>().has_value());
+  NodeFixture<ServiceProtocol, Provider> fixture({}, p1);
+  fixture.start();
+  CHECK_FALSE(fixture.sent<Registration>().has_value());
+  fixture.expire(PhaseEnd{});
+  CHECK(fixture.sent<Registration>().value().instance == at_p1);
+  fixture.expire(Hang{});
+  fixture.expire(RenewInterval{});
+  CHECK_FALSE(fixture.sent<Registration>().has_value());
 }
 
 }  // namespace dsys::service

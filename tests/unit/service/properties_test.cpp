@@ -15,9 +15,9 @@ namespace dsys::service {
 namespace {
 
 // p1.1 has registered, and c1 has been told so: revision 5.
-class RegistryCourt : public Court<ServiceProtocol> {
+class RegistryCheckerFixture : public CheckerFixture<ServiceProtocol> {
  public:
-  explicit RegistryCourt(std::string_view id) : Court(properties(), id) {
+  explicit RegistryCheckerFixture(std::string_view id) : CheckerFixture(properties(), id) {
     emits(c1, Given{n1, {.role = Role::registry}});
     happens(EventKind::start, n1);
     gets(n1, p1, Registration{"stock", at_p1});
@@ -31,9 +31,10 @@ class RegistryCourt : public Court<ServiceProtocol> {
 };
 
 // It knows p1 and p2, and has passed request 1 on to p1.
-class CallerCourt : public Court<ServiceProtocol> {
+class CallerCheckerFixture : public CheckerFixture<ServiceProtocol> {
  public:
-  explicit CallerCourt(std::string_view id, ServiceConfig config = {}) : Court(properties(), id) {
+  explicit CallerCheckerFixture(std::string_view id, ServiceConfig config = {})
+      : CheckerFixture(properties(), id) {
     config.role = Role::caller;
     emits(c1, Given{n1, config});
     happens(EventKind::start, n1);
@@ -59,17 +60,17 @@ class CallerCourt : public Court<ServiceProtocol> {
 }  // namespace
 
 TEST_CASE("a list has nobody of another service, and a question is not left open") {
-  CHECK(RegistryCourt("SV-S1").lists({"mail", 5, {at_p1}}));
-  RegistryCourt court("SV-S1");
-  CHECK_FALSE(court.gets(n1, c1, Lookup{.service = "mail"}));
-  CHECK(court.gets(n1, p1, Deregistration{at_p1.id}));
+  CHECK(RegistryCheckerFixture("SV-S1").lists({"mail", 5, {at_p1}}));
+  RegistryCheckerFixture fixture("SV-S1");
+  CHECK_FALSE(fixture.gets(n1, c1, Lookup{.service = "mail"}));
+  CHECK(fixture.gets(n1, p1, Deregistration{at_p1.id}));
 }
 
 TEST_CASE("a lease may end up to 100 ms late, and never early") {
   const auto breaks = [](Time time, const Instances& list) {
-    RegistryCourt court("SV-S13");
-    court.now = time;
-    return court.lists(list);
+    RegistryCheckerFixture fixture("SV-S13");
+    fixture.now = time;
+    return fixture.lists(list);
   };
   CHECK(breaks(990ms, {"stock", 6, {}}));
   CHECK_FALSE(breaks(1050ms, {"stock", 6, {}}));
@@ -78,20 +79,20 @@ TEST_CASE("a lease may end up to 100 ms late, and never early") {
 }
 
 TEST_CASE("a registry may tell of an ended lease before it takes the registration that woke it") {
-  RegistryCourt court("SV-S14");
-  court.gets(n1, c1, Watch{"stock", 5});
-  court.now = 1050ms;
-  CHECK_FALSE(court.gets(n1, p2, Registration{"stock", at_p2}));
-  CHECK_FALSE(court.sends(n1, c1, Changes{"stock", 5, 6, {}, {at_p1.id}}));
-  CHECK_FALSE(court.gets(n1, c1, Watch{"stock", 6}));
-  CHECK(court.gets(n1, p2, Registration{"stock", at_p2}));  // that one it has not told
+  RegistryCheckerFixture fixture("SV-S14");
+  fixture.gets(n1, c1, Watch{"stock", 5});
+  fixture.now = 1050ms;
+  CHECK_FALSE(fixture.gets(n1, p2, Registration{"stock", at_p2}));
+  CHECK_FALSE(fixture.sends(n1, c1, Changes{"stock", 5, 6, {}, {at_p1.id}}));
+  CHECK_FALSE(fixture.gets(n1, c1, Watch{"stock", 6}));
+  CHECK(fixture.gets(n1, p2, Registration{"stock", at_p2}));  // that one it has not told
 }
 
 TEST_CASE("after a time-out the answer is unknown, or a late ok; after a refusal unavailable") {
   const auto breaks = [](Time time, Status heard, Status said) {
-    CallerCourt court("SV-S15");
-    court.now = time;
-    return court.hears(1, heard) || court.answers(said);
+    CallerCheckerFixture fixture("SV-S15");
+    fixture.now = time;
+    return fixture.hears(1, heard) || fixture.answers(said);
   };
   CHECK_FALSE(breaks(50ms, Status::refused, Status::unavailable));
   CHECK(breaks(50ms, Status::refused, Status::unknown));
@@ -102,157 +103,157 @@ TEST_CASE("after a time-out the answer is unknown, or a late ok; after a refusal
 }
 
 TEST_CASE("a reply at the very moment of the time-out may be taken or not") {
-  CallerCourt court("SV-S8");
+  CallerCheckerFixture fixture("SV-S8");
   SUBCASE("at that moment") {
-    court.now = 110ms;
-    CHECK_FALSE((court.hears(1, Status::ok) || court.calls(p2, 1, 2)));
+    fixture.now = 110ms;
+    CHECK_FALSE((fixture.hears(1, Status::ok) || fixture.calls(p2, 1, 2)));
   }
   SUBCASE("before it") {
-    court.now = 100ms;
-    CHECK((court.hears(1, Status::ok) || court.calls(p2, 1, 2)));
+    fixture.now = 100ms;
+    CHECK((fixture.hears(1, Status::ok) || fixture.calls(p2, 1, 2)));
   }
 }
 
 TEST_CASE("a success that was under way when the breaker opened may close it") {
   for (const Status second : {Status::ok, Status::refused}) {
-    CallerCourt court("SV-S10", {.open_after = 1});
-    court.passes_on(2);
-    court.now = 20ms;
-    court.hears(1, Status::refused);
-    court.hears(2, second);
-    CHECK(court.passes_on(3) == is_failure(second));
+    CallerCheckerFixture fixture("SV-S10", {.open_after = 1});
+    fixture.passes_on(2);
+    fixture.now = 20ms;
+    fixture.hears(1, Status::refused);
+    fixture.hears(2, second);
+    CHECK(fixture.passes_on(3) == is_failure(second));
   }
 }
 
 TEST_CASE("giving up after a refusal is right only if the budget is empty") {
   for (const std::uint32_t burst : {0U, 2U}) {
-    CallerCourt court("SV-L1", {.retry_burst = burst});
-    court.hears(1, Status::refused);
-    CHECK(court.answers(Status::unavailable) == (burst > 0));
+    CallerCheckerFixture fixture("SV-L1", {.retry_burst = burst});
+    fixture.hears(1, Status::refused);
+    CHECK(fixture.answers(Status::unavailable) == (burst > 0));
   }
 }
 
 TEST_CASE("a caller does not go back to an older list") {
-  CallerCourt court("SV-S12");
-  CHECK_FALSE(court.gets(n1, r1, Instances{"", 4, {at_p1}}));
-  CHECK(court.sends(n1, r1, Watch{"", 4}));
+  CallerCheckerFixture fixture("SV-S12");
+  CHECK_FALSE(fixture.gets(n1, r1, Instances{"", 4, {at_p1}}));
+  CHECK(fixture.sends(n1, r1, Watch{"", 4}));
 }
 
 TEST_CASE("the first revision of a life is not the last one of the life before") {
   for (const Revision first : {6U, 7U}) {
-    RegistryCourt court("SV-S2");
-    court.gets(n1, p1, Deregistration{at_p1.id});
-    CHECK_FALSE(court.lists({"stock", 6, {}}));
-    court.happens(EventKind::restart, n1);
-    CHECK(court.lists({"stock", first, {}}) == (first == 6));
+    RegistryCheckerFixture fixture("SV-S2");
+    fixture.gets(n1, p1, Deregistration{at_p1.id});
+    CHECK_FALSE(fixture.lists({"stock", 6, {}}));
+    fixture.happens(EventKind::restart, n1);
+    CHECK(fixture.lists({"stock", first, {}}) == (first == 6));
   }
 }
 
 TEST_CASE("a watch gets Compacted once") {
-  RegistryCourt court("SV-S14");
-  court.gets(n1, c1, Watch{"stock", 99});
-  CHECK_FALSE(court.sends(n1, c1, Compacted{"stock", 99}));
-  CHECK(court.sends(n1, c1, Compacted{"stock", 99}));
+  RegistryCheckerFixture fixture("SV-S14");
+  fixture.gets(n1, c1, Watch{"stock", 99});
+  CHECK_FALSE(fixture.sends(n1, c1, Compacted{"stock", 99}));
+  CHECK(fixture.sends(n1, c1, Compacted{"stock", 99}));
 }
 
 TEST_CASE("changes name an id once") {
   for (const std::size_t times : {1U, 2U}) {
-    RegistryCourt court("SV-S14");
-    court.gets(n1, c1, Watch{"stock", 5});
-    court.gets(n1, p2, Registration{"stock", at_p2});
+    RegistryCheckerFixture fixture("SV-S14");
+    fixture.gets(n1, c1, Watch{"stock", 5});
+    fixture.gets(n1, p2, Registration{"stock", at_p2});
     const Changes news{"stock", 5, 6, std::vector<Instance>(times, at_p2), {}};
-    CHECK(court.sends(n1, c1, news) == (times == 2));
+    CHECK(fixture.sends(n1, c1, news) == (times == 2));
   }
 }
 
 TEST_CASE("a caller watches its own service") {
-  CHECK_FALSE(CallerCourt("SV-S12").sends(n1, r1, Watch{"", 5}));
-  CHECK(CallerCourt("SV-S12").sends(n1, r1, Watch{"mail", 5}));
+  CHECK_FALSE(CallerCheckerFixture("SV-S12").sends(n1, r1, Watch{"", 5}));
+  CHECK(CallerCheckerFixture("SV-S12").sends(n1, r1, Watch{"mail", 5}));
 }
 
 TEST_CASE("a caller that gets its own list again and again must watch it, unless after Compacted") {
   for (const bool is_compacted : {false, true}) {
-    CallerCourt court("SV-S12");
-    if (is_compacted) court.gets(n1, r1, Compacted{"", 4});
+    CallerCheckerFixture fixture("SV-S12");
+    if (is_compacted) fixture.gets(n1, r1, Compacted{"", 4});
     for (int poll = 1; poll <= 3; ++poll) {
-      court.now = poll * 200ms;
-      CHECK_FALSE(court.sends(n1, r1, Lookup{}));
-      CHECK_FALSE(court.gets(n1, r1, Instances{"", 5, {at_p1, at_p2}}));
+      fixture.now = poll * 200ms;
+      CHECK_FALSE(fixture.sends(n1, r1, Lookup{}));
+      CHECK_FALSE(fixture.gets(n1, r1, Instances{"", 5, {at_p1, at_p2}}));
     }
-    court.now = 800ms;
-    CHECK(court.sends(n1, r1, Lookup{}) == !is_compacted);
+    fixture.now = 800ms;
+    CHECK(fixture.sends(n1, r1, Lookup{}) == !is_compacted);
   }
 }
 
 TEST_CASE("an invalid is passed on only if it came in time") {
   for (const Time time : {50ms, 150ms}) {
-    CallerCourt court("SV-S15");
-    court.now = time;
-    court.hears(1, Status::invalid);
-    CHECK(court.answers(Status::invalid) == (time == 150ms));
+    CallerCheckerFixture fixture("SV-S15");
+    fixture.now = time;
+    fixture.hears(1, Status::invalid);
+    CHECK(fixture.answers(Status::invalid) == (time == 150ms));
   }
 }
 
 TEST_CASE("a late ok ends no row of failures, unless it has cut another attempt short") {
   for (const bool is_retried : {false, true}) {
-    CallerCourt court("SV-S10", {.open_after = 1});
-    court.now = 120ms;
-    if (is_retried) court.calls(p2, 1, 2);
-    court.hears(1, Status::ok);
-    court.answers(Status::ok);
-    CHECK(court.passes_on(2) == !is_retried);
+    CallerCheckerFixture fixture("SV-S10", {.open_after = 1});
+    fixture.now = 120ms;
+    if (is_retried) fixture.calls(p2, 1, 2);
+    fixture.hears(1, Status::ok);
+    fixture.answers(Status::ok);
+    CHECK(fixture.passes_on(2) == !is_retried);
   }
 }
 
 TEST_CASE("what a lower layer has given up is given up at once; a retry may wait") {
   for (const Status status : {Status::unavailable, Status::refused}) {
-    CallerCourt court("SV-L1");
-    court.hears(1, status);
-    CHECK(court.passes_on(2) == (status == Status::unavailable));
+    CallerCheckerFixture fixture("SV-L1");
+    fixture.hears(1, status);
+    CHECK(fixture.passes_on(2) == (status == Status::unavailable));
   }
 }
 
 TEST_CASE("the last token is spent, unless a fraction may have been rounded down") {
   for (const std::uint32_t percent : {50U, 10U}) {
-    CallerCourt court("SV-L1", {.retry_percent = percent, .retry_burst = 1});
-    court.hears(1, Status::refused);
-    CHECK(court.answers(Status::unavailable) == (percent == 50));
+    CallerCheckerFixture fixture("SV-L1", {.retry_percent = percent, .retry_burst = 1});
+    fixture.hears(1, Status::refused);
+    CHECK(fixture.answers(Status::unavailable) == (percent == 50));
   }
 }
 
 TEST_CASE("a retry that the budget forbids costs nothing") {
-  CallerCourt court("SV-L1", {.retry_percent = 50, .retry_burst = 1});
-  court.hears(1, Status::refused);
-  court.calls(p2, 1, 2);
-  court.gets(n1, p2, CallReply{1, 2, Status::ok});
-  court.answers(Status::ok);
+  CallerCheckerFixture fixture("SV-L1", {.retry_percent = 50, .retry_burst = 1});
+  fixture.hears(1, Status::refused);
+  fixture.calls(p2, 1, 2);
+  fixture.gets(n1, p2, CallReply{1, 2, Status::ok});
+  fixture.answers(Status::ok);
   for (const RequestNumber request : {2U, 3U}) {
-    court.passes_on(request);
-    court.hears(request, Status::refused);
-    CHECK(court.sends(n1, c1, CallReply{request, 1, Status::unavailable}) == (request == 3));
+    fixture.passes_on(request);
+    fixture.hears(request, Status::refused);
+    CHECK(fixture.sends(n1, c1, CallReply{request, 1, Status::unavailable}) == (request == 3));
   }
 }
 
 TEST_CASE("a request that was done and comes again is not unavailable while somebody is there") {
   for (const Status said : {Status::ok, Status::unavailable}) {
-    CallerCourt court("SV-L1");
-    court.hears(1, Status::ok);
-    court.answers(Status::ok);
-    court.gets(n1, c1, Call{.request = 1, .within = 1s});
-    CHECK(court.answers(said) == (said == Status::unavailable));
+    CallerCheckerFixture fixture("SV-L1");
+    fixture.hears(1, Status::ok);
+    fixture.answers(Status::ok);
+    fixture.gets(n1, c1, Call{.request = 1, .within = 1s});
+    CHECK(fixture.answers(said) == (said == Status::unavailable));
   }
 }
 
 TEST_CASE("pauses after time-outs differ, too") {
   for (const Duration step : {0us, 200us}) {
-    CallerCourt court("SV-S9");
-    for (RequestNumber request = 2; request <= 25; ++request) court.passes_on(request);
-    court.now = 110ms;
+    CallerCheckerFixture fixture("SV-S9");
+    for (RequestNumber request = 2; request <= 25; ++request) fixture.passes_on(request);
+    fixture.now = 110ms;
     for (RequestNumber request = 1; request <= 25; ++request) {
-      CHECK_FALSE(court.calls(p2, request, 2));
-      court.now += step;
+      CHECK_FALSE(fixture.calls(p2, request, 2));
+      fixture.now += step;
     }
-    CHECK(court.ends(1s) == (step == 0us));
+    CHECK(fixture.ends(1s) == (step == 0us));
   }
 }
 
@@ -271,17 +272,17 @@ TEST_CASE("long pauses that a crash, a pause or the end of the run has hidden ar
 
 TEST_CASE("pauses that are all short are too short, if long ones would have been seen") {
   for (const Time crash : {60ms, 200ms}) {
-    CallerCourt court("SV-S9", {.backoff = 100ms});
-    for (RequestNumber request = 2; request <= 400; ++request) court.passes_on(request);
+    CallerCheckerFixture fixture("SV-S9", {.backoff = 100ms});
+    for (RequestNumber request = 2; request <= 400; ++request) fixture.passes_on(request);
     for (RequestNumber request = 1; request <= 400; ++request)
-      court.hears(request, Status::refused);
+      fixture.hears(request, Status::refused);
     for (RequestNumber request = 1; request <= 400; ++request) {
-      court.now += 100us;
-      court.calls(p2, request, 2);
+      fixture.now += 100us;
+      fixture.calls(p2, request, 2);
     }
-    court.now = crash;
-    court.happens(EventKind::crash, n1);
-    CHECK(court.ends(1s) == (crash == 200ms));
+    fixture.now = crash;
+    fixture.happens(EventKind::crash, n1);
+    CHECK(fixture.ends(1s) == (crash == 200ms));
   }
 }
 

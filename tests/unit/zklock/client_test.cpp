@@ -9,8 +9,8 @@ namespace dsys::zklock {
 namespace {
 
 // A client n1 that is connected to s1, with one place in the queue of its lock.
-struct ClientBench : Bench<LockProtocol, Client> {
-  ClientBench(Phase phase, const Place& place) {
+struct ClientFixture : NodeFixture<LockProtocol, Client> {
+  ClientFixture(Phase phase, const Place& place) {
     node.phase = phase;
     node.places = {place};
     node.call = node.last_call = 7;
@@ -40,57 +40,57 @@ const Place owned{
 TEST_CASE(
     "after a lost answer it syncs, looks for its guid, and creates only if that is not there") {
   for (const bool is_there : {true, false}) {
-    ClientBench bench(Phase::creating, asked_place);
-    bench.lose_connection();
-    REQUIRE(bench.sent<SyncRequest>());
-    bench.deliver(s2, SyncResponse{bench.node.call, 9});
-    REQUIRE(bench.sent<GetChildrenRequest>());
-    GetChildrenResponse listed{.call = bench.node.call, .children = {"0b-lock-0000000003"}};
+    ClientFixture fixture(Phase::creating, asked_place);
+    fixture.lose_connection();
+    REQUIRE(fixture.sent<SyncRequest>());
+    fixture.deliver(s2, SyncResponse{fixture.node.call, 9});
+    REQUIRE(fixture.sent<GetChildrenRequest>());
+    GetChildrenResponse listed{.call = fixture.node.call, .children = {"0b-lock-0000000003"}};
     if (is_there) listed.children.emplace_back("0a-lock-0000000004");
-    bench.deliver(s2, listed);
-    CHECK(bench.sent<CreateRequest>().has_value() != is_there);
-    CHECK((bench.node.places.front().path == waiting.path) == is_there);
+    fixture.deliver(s2, listed);
+    CHECK(fixture.sent<CreateRequest>().has_value() != is_there);
+    CHECK((fixture.node.places.front().path == waiting.path) == is_there);
   }
 }
 
 TEST_CASE("a suspect asks the resource for nothing before it has seen its znode again") {
-  ClientBench bench(Phase::reading, owned);
-  bench.lose_connection();
-  CHECK_FALSE(bench.sent<ReadRequest>());
-  REQUIRE(bench.sent<ExistsRequest>());
-  bench.deliver(s2, ExistsResponse{.call = bench.node.verified_by});
-  CHECK(bench.sent<ReadRequest>(r1).value_or(ReadRequest{}).token == 9);
+  ClientFixture fixture(Phase::reading, owned);
+  fixture.lose_connection();
+  CHECK_FALSE(fixture.sent<ReadRequest>());
+  REQUIRE(fixture.sent<ExistsRequest>());
+  fixture.deliver(s2, ExistsResponse{.call = fixture.node.verified_by});
+  CHECK(fixture.sent<ReadRequest>(r1).value_or(ReadRequest{}).token == 9);
 }
 
 TEST_CASE("a suspect takes its lock for lost at the deadline, and removes what may be left of it") {
-  ClientBench bench(Phase::working, owned);
-  bench.now += 3900ms;
-  bench.expire(WorkDone{});
-  CHECK_FALSE(bench.emitted<Lost>());
-  bench.now += 20ms;
-  bench.expire(SessionDeadline{});
-  CHECK(bench.emitted<Lost>());
-  CHECK_FALSE(bench.sent<WriteRequest>());
-  CHECK(bench.node.phase == Phase::deleting);
+  ClientFixture fixture(Phase::working, owned);
+  fixture.now += 3900ms;
+  fixture.expire(WorkDone{});
+  CHECK_FALSE(fixture.emitted<Lost>());
+  fixture.now += 20ms;
+  fixture.expire(SessionDeadline{});
+  CHECK(fixture.emitted<Lost>());
+  CHECK_FALSE(fixture.sent<WriteRequest>());
+  CHECK(fixture.node.phase == Phase::deleting);
 }
 
 TEST_CASE("whoever gives up while its creation is under way removes what comes of it") {
-  ClientBench bench(Phase::creating, asked_place);
-  bench.expire(AcquireTimeout{});
-  CHECK(bench.emitted<GaveUp>());
-  bench.deliver(s1, CreateResponse{.call = 7, .path = waiting.path});
-  CHECK(bench.sent<DeleteRequest>().value_or(DeleteRequest{}).path == waiting.path);
+  ClientFixture fixture(Phase::creating, asked_place);
+  fixture.expire(AcquireTimeout{});
+  CHECK(fixture.emitted<GaveUp>());
+  fixture.deliver(s1, CreateResponse{.call = 7, .path = waiting.path});
+  CHECK(fixture.sent<DeleteRequest>().value_or(DeleteRequest{}).path == waiting.path);
 }
 
 // The second answer once counted as that of the write, and the lock was given back without one.
 TEST_CASE("an answer to a read that comes twice is not taken for one to the write") {
-  ClientBench bench(Phase::reading, owned);
-  bench.deliver(r1, ResourceReply{.call = 7, .accepted = true, .value = 3});
-  CHECK(bench.timer_set<WorkDone>());
-  bench.deliver(r1, ResourceReply{.call = 7, .accepted = true, .value = 3});
-  CHECK_FALSE(bench.emitted<Released>());
-  bench.expire(WorkDone{});
-  CHECK(bench.sent<WriteRequest>().value_or(WriteRequest{}).value == 4);
+  ClientFixture fixture(Phase::reading, owned);
+  fixture.deliver(r1, ResourceReply{.call = 7, .accepted = true, .value = 3});
+  CHECK(fixture.timer_set<WorkDone>());
+  fixture.deliver(r1, ResourceReply{.call = 7, .accepted = true, .value = 3});
+  CHECK_FALSE(fixture.emitted<Released>());
+  fixture.expire(WorkDone{});
+  CHECK(fixture.sent<WriteRequest>().value_or(WriteRequest{}).value == 4);
 }
 
 }  // namespace dsys::zklock

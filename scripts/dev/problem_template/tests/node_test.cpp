@@ -7,11 +7,11 @@
 namespace dsys::newproblem {
 
 TEST_CASE("after a restart the next number is on the disk before it is sent") {
-  Bench<TicketProtocol, Server> bench;
-  bench.start({Issued{7}});
-  bench.deliver(c1, Draw{});
-  CHECK(bench.sent<Ticket>(c1) == Ticket{8});
-  CHECK(bench.place_of<Sync>() < bench.place_of<Send>());
+  NodeFixture<TicketProtocol, Server> fixture;
+  fixture.start({Issued{7}});
+  fixture.deliver(c1, Draw{});
+  CHECK(fixture.sent<Ticket>(c1) == Ticket{8});
+  CHECK(fixture.place_of<Sync>() < fixture.place_of<Send>());
 }
 
 }  // namespace dsys::newproblem

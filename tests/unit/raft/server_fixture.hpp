@@ -8,8 +8,8 @@
 
 namespace dsys::raft {
 
-struct ServerBench : Bench<RaftProtocol, Server> {
-  explicit ServerBench(unsigned servers = 3) {
+struct ServerFixture : NodeFixture<RaftProtocol, Server> {
+  explicit ServerFixture(unsigned servers = 3) {
     for (unsigned i = 1; i <= servers; ++i) node.config.servers.push_back(node_id('n', i));
     node.self = n1;
   }
