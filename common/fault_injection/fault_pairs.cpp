@@ -14,55 +14,56 @@ namespace {
 // What happens at a place, whoever does it and to which key.
 using Happening = std::tuple<EventKind, std::string_view, std::uint64_t>;
 
-Happening happening_at(const Place& place) {
-  return {place.kind, place.type, place.choices};
+Happening happening_at(const InjectionPoint& point) {
+  return {point.kind, point.type, point.choices};
 }
 
-int kinship(const Place& one, const Place& other) {
+int kinship(const InjectionPoint& one, const InjectionPoint& other) {
   return std::popcount(one.subjects & other.subjects);
 }
 
 class PairChooser {
  public:
-  PairChooser(std::span<const Place> undisturbed, std::span<const Mishap> mishaps,
-              const Patience& patience)
-      : mishaps_(mishaps), patience_(patience) {
-    for (const Place& place : undisturbed) usual_.insert(happening_at(place));
+  PairChooser(std::span<const InjectionPoint> undisturbed, std::span<const FaultType> fault_types,
+              const FaultDurations& fault_durations)
+      : fault_types_(fault_types), fault_durations_(fault_durations) {
+    for (const InjectionPoint& point : undisturbed) usual_.insert(happening_at(point));
   }
 
   // Of each happening behind the first fault the place that is most akin to it; of equals the
   // first.
-  void offer(const Aftermath& run) {
-    const Place& struck = run.first->place;
-    std::map<Happening, const Place*> nearest;
-    for (const Place& place : run.places) {
-      if (place.event <= struck.event) continue;
-      const Place*& best = nearest[happening_at(place)];
-      if (best == nullptr || kinship(place, struck) > kinship(*best, struck)) best = &place;
+  void offer(const SingleFaultRun& run) {
+    const InjectionPoint& struck = run.first->point;
+    std::map<Happening, const InjectionPoint*> nearest;
+    for (const InjectionPoint& point : run.injection_points) {
+      if (point.event <= struck.event) continue;
+      const InjectionPoint*& best = nearest[happening_at(point)];
+      if (best == nullptr || kinship(point, struck) > kinship(*best, struck)) best = &point;
     }
-    for (const auto& [happening, place] : nearest) {
+    for (const auto& [happening, point] : nearest) {
       const unsigned weight =
-          (usual_.contains(happening) ? 3U : 1U) * (kinship(*place, struck) > 0 ? 1U : 2U);
-      for (const Mishap mishap : mishaps_) {
-        if (!can_strike(mishap, *place, patience_)) continue;
-        candidates_.push_back({run.first, place, mishap, weight,
-                               &firsts_[{run.first->mishap, happening_at(struck)}],
-                               &seconds_[{mishap, happening}], &runs_[run.first]});
+          (usual_.contains(happening) ? 3U : 1U) * (kinship(*point, struck) > 0 ? 1U : 2U);
+      for (const FaultType fault_type : fault_types_) {
+        if (!can_inject(fault_type, *point, fault_durations_)) continue;
+        candidates_.push_back({run.first, point, fault_type, weight,
+                               &firsts_[{run.first->fault_type, happening_at(struck)}],
+                               &seconds_[{fault_type, happening}], &runs_[run.first]});
       }
     }
   }
 
   bool has_more() const { return !candidates_.empty(); }
 
-  Misfortune take() {
+  InjectedFault take() {
     const auto best = std::min_element(
         candidates_.begin(), candidates_.end(),
         [](const Candidate& one, const Candidate& other) { return one.cost() < other.cost(); });
     for (unsigned* const uses : {best->uses_of_first, best->uses_of_second, best->uses_of_run}) {
       ++*uses;
     }
-    Misfortune both = *best->first;
-    const Misfortune second = misfortune_at(*best->place, best->mishap, patience_);
+    InjectedFault both = *best->first;
+    const InjectedFault second =
+        injected_fault_at(*best->point, best->fault_type, fault_durations_);
     both.faults.insert(both.faults.end(), second.faults.begin(), second.faults.end());
     both.sentence += "; then " + second.sentence;
     both.is_pair = true;
@@ -72,9 +73,9 @@ class PairChooser {
 
  private:
   struct Candidate {
-    const Misfortune* first = nullptr;
-    const Place* place = nullptr;
-    Mishap mishap{};
+    const InjectedFault* first = nullptr;
+    const InjectionPoint* point = nullptr;
+    FaultType fault_type{};
     unsigned weight = 1;
     unsigned* uses_of_first = nullptr;
     unsigned* uses_of_second = nullptr;
@@ -85,24 +86,24 @@ class PairChooser {
     }
   };
 
-  std::span<const Mishap> mishaps_;
-  const Patience& patience_;
+  std::span<const FaultType> fault_types_;
+  const FaultDurations& fault_durations_;
   std::set<Happening> usual_;
-  std::map<std::tuple<Mishap, Happening>, unsigned> firsts_;
-  std::map<std::tuple<Mishap, Happening>, unsigned> seconds_;
-  std::map<const Misfortune*, unsigned> runs_;
+  std::map<std::tuple<FaultType, Happening>, unsigned> firsts_;
+  std::map<std::tuple<FaultType, Happening>, unsigned> seconds_;
+  std::map<const InjectedFault*, unsigned> runs_;
   std::vector<Candidate> candidates_;
 };
 
 }  // namespace
 
-std::vector<Misfortune> pairs_of(std::span<const Place> undisturbed,
-                                 std::span<const Aftermath> aftermaths,
-                                 std::span<const Mishap> mishaps, const Patience& patience,
-                                 std::size_t most) {
-  PairChooser chooser(undisturbed, mishaps, patience);
-  for (const Aftermath& one : aftermaths) chooser.offer(one);
-  std::vector<Misfortune> pairs;
+std::vector<InjectedFault> pairs_of(std::span<const InjectionPoint> undisturbed,
+                                    std::span<const SingleFaultRun> aftermaths,
+                                    std::span<const FaultType> fault_types,
+                                    const FaultDurations& fault_durations, std::size_t most) {
+  PairChooser chooser(undisturbed, fault_types, fault_durations);
+  for (const SingleFaultRun& one : aftermaths) chooser.offer(one);
+  std::vector<InjectedFault> pairs;
   while (pairs.size() < most && chooser.has_more()) pairs.push_back(chooser.take());
   return pairs;
 }

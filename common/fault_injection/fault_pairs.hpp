@@ -11,17 +11,17 @@
 namespace dsys::fault_injection {
 
 // A run with one fault, and the places that it had.
-struct Aftermath {
-  const Misfortune* first = nullptr;
-  std::span<const Place> places;
+struct SingleFaultRun {
+  const InjectedFault* first = nullptr;
+  std::span<const InjectionPoint> injection_points;
 };
 
 // So many of all pairs. First come second faults at moments that the run without a fault does not
 // have, and those that touch the same key, record or request as the first; among equals, those
 // whose kind has been taken least.
-std::vector<Misfortune> pairs_of(std::span<const Place> undisturbed,
-                                 std::span<const Aftermath> aftermaths,
-                                 std::span<const Mishap> mishaps, const Patience& patience,
-                                 std::size_t most);
+std::vector<InjectedFault> pairs_of(std::span<const InjectionPoint> undisturbed,
+                                    std::span<const SingleFaultRun> aftermaths,
+                                    std::span<const FaultType> fault_types,
+                                    const FaultDurations& fault_durations, std::size_t most);
 
 }  // namespace dsys::fault_injection

@@ -20,7 +20,7 @@
 namespace dsys::fault_injection {
 
 // What can go wrong at a place.
-enum class Mishap : std::uint8_t {
+enum class FaultType : std::uint8_t {
   lost,        // a message is lost,
   repeated,    // or arrives again when it is no longer expected,
   late,        // or arrives only then
@@ -35,12 +35,12 @@ enum class Mishap : std::uint8_t {
   unsynced,    // a node crashes between a write and its sync, and is back at once
 };
 
-std::string_view to_string(Mishap mishap);
-std::vector<Mishap> all_mishaps();
+std::string_view to_string(FaultType fault_type);
+std::vector<FaultType> all_fault_types();
 
 // How long things take in a problem that others give up on, and how long it takes to be back at
 // once.
-struct Patience {
+struct FaultDurations {
   Duration long_time{};
   Duration short_time = 10ms;
   // Messages travel on connections: these break, and what is lost is lost with one. Only then is
@@ -49,7 +49,7 @@ struct Patience {
 };
 
 // A moment of a run at which a fault can matter.
-struct Place {
+struct InjectionPoint {
   std::uint64_t event = 0;
   Time time{};
   EventKind kind{};
@@ -60,42 +60,46 @@ struct Place {
   std::uint64_t choices = 0;   // the same where its truths and enumerators are: commit, or abort
   std::uint64_t subjects = 0;  // a bit for each other field with its value: key=x, request=7
 
-  bool operator==(const Place&) const = default;
+  bool operator==(const InjectionPoint&) const = default;
 };
 
 // Gathers the places of a run.
-class PlaceFinder final : public Observer {
+class InjectionPointFinder final : public Observer {
  public:
-  explicit PlaceFinder(std::vector<NodeId> scripted = {}) : scripted_(std::move(scripted)) {}
+  explicit InjectionPointFinder(std::vector<NodeId> scripted = {})
+      : scripted_(std::move(scripted)) {}
 
   void observe(const Event& event) override;
-  std::vector<Place> take() { return std::move(places_); }
+  std::vector<InjectionPoint> take() { return std::move(injection_points_); }
 
  private:
   std::vector<NodeId> scripted_;
-  std::vector<Place> places_;
+  std::vector<InjectionPoint> injection_points_;
   std::map<NodeId, SharedValue> written_;  // the last record
 };
 
 // One fault at one place: what to add to the run, as for `--fault`.
-struct Misfortune {
-  Mishap mishap{};
+struct InjectedFault {
+  FaultType fault_type{};
   std::vector<std::string> faults;
-  std::string sentence{};  // "n1 loses power right after event 63, at 210ms, for 500ms"
-  std::string moment{};    // "n1 sends Vote": what happens at that place
-  Place place{};
+  std::string sentence{};    // "n1 loses power right after event 63, at 210ms, for 500ms"
+  std::string event_text{};  // "n1 sends Vote": what happens at that place
+  InjectionPoint point{};
   bool is_pair = false;  // `faults` and `sentence` go on with a second one
 };
 
-bool can_strike(Mishap mishap, const Place& place, const Patience& patience);
-Misfortune misfortune_at(const Place& place, Mishap mishap, const Patience& patience);
+bool can_inject(FaultType fault_type, const InjectionPoint& point,
+                const FaultDurations& fault_durations);
+InjectedFault injected_fault_at(const InjectionPoint& point, FaultType fault_type,
+                                const FaultDurations& fault_durations);
 
 // All of these kinds at all places, mishap by mishap, each in the order of the run.
-std::vector<Misfortune> misfortunes(std::span<const Place> places, std::span<const Mishap> mishaps,
-                                    const Patience& patience);
+std::vector<InjectedFault> injected_faults(std::span<const InjectionPoint> injection_points,
+                                           std::span<const FaultType> fault_types,
+                                           const FaultDurations& fault_durations);
 
 // So many of each mishap; all if there are no more. What happens once is not left out for what
 // happens all the time: each kind of moment has its share, spread evenly over the run.
-std::vector<Misfortune> spread(const std::vector<Misfortune>& all, std::size_t most);
+std::vector<InjectedFault> spread(const std::vector<InjectedFault>& all, std::size_t most);
 
 }  // namespace dsys::fault_injection

@@ -46,9 +46,9 @@ Script without_names(const Script& script, const std::vector<std::string>& gone)
 }
 
 // What can be tried only once, whatever its length.
-std::string key_of(const Staging& staging) {
-  return fmt::format("{}\n{}\n\n{}\n\n{}", staging.nodes, fmt::join(staging.absent, "\n"),
-                     fmt::join(staging.script, "\n"), fmt::join(staging.faults, "\n"));
+std::string key_of(const RunInputs& inputs) {
+  return fmt::format("{}\n{}\n\n{}\n\n{}", inputs.nodes, fmt::join(inputs.absent, "\n"),
+                     fmt::join(inputs.script, "\n"), fmt::join(inputs.faults, "\n"));
 }
 
 class Shrinker {
@@ -68,26 +68,26 @@ class Shrinker {
     // Once more and whole, because a program may answer differently each time it is asked.
     const Trial last = run(best_);
     if (!last.breaks || last.events != events_) return std::nullopt;
-    return Shrunk{.staging = best_, .events = events_, .runs = runs_};
+    return Shrunk{.inputs = best_, .events = events_, .runs = runs_};
   }
 
  private:
   bool has_means() const {
     return runs_ + 1 < task_.runs_max && spent_ < task_.events_max;  // one run is the last
   }
-  Trial run(const Staging& staging) {
+  Trial run(const RunInputs& inputs) {
     ++runs_;
-    Trial trial = task_.run(staging);
+    Trial trial = task_.run(inputs);
     spent_ += trial.events;
     return trial;
   }
   // What comes after the break is not needed.
-  void keep(Staging staging, const Trial& trial) {
-    best_ = std::move(staging);
+  void keep(RunInputs inputs, const Trial& trial) {
+    best_ = std::move(inputs);
     best_.length = trial.end ? std::min(*trial.end, best_.length) : best_.length;
     events_ = trial.events;
   }
-  bool accept(Staging candidate) {
+  bool accept(RunInputs candidate) {
     if (!has_means() || !tried_.insert(key_of(candidate)).second) return false;
     const Trial trial = run(candidate);
     if (!trial.breaks || trial.events > events_max_) return false;
@@ -99,13 +99,13 @@ class Shrinker {
     bool any = take_whole_script();
     any = take_nodes() || any;
     any = take_others() || any;
-    any = take_steps(&Staging::script) || any;
-    any = take_steps(&Staging::faults) || any;
-    return any || take_pairs(&Staging::script) || take_pairs(&Staging::faults);
+    any = take_steps(&RunInputs::script) || any;
+    any = take_steps(&RunInputs::faults) || any;
+    return any || take_pairs(&RunInputs::script) || take_pairs(&RunInputs::faults);
   }
 
   bool take_whole_script() {
-    Staging candidate = without({});
+    RunInputs candidate = without({});
     candidate.script.clear();
     candidate.faults.clear();
     return accept(std::move(candidate));
@@ -118,7 +118,7 @@ class Shrinker {
     for (unsigned count = lowest; count < best_.nodes; count = (lowest + best_.nodes) / 2) {
       std::vector<std::string> gone;
       for (unsigned i = count + 1; i <= best_.nodes; ++i) gone.push_back(fmt::format("n{}", i));
-      Staging candidate = without(gone);
+      RunInputs candidate = without(gone);
       candidate.nodes = count;
       if (!accept(std::move(candidate))) lowest = count + 1;
     }
@@ -127,7 +127,7 @@ class Shrinker {
 
   bool take_others() {
     const auto take = [this](const std::vector<std::string>& others) {
-      Staging candidate = without(others);
+      RunInputs candidate = without(others);
       candidate.absent.insert(candidate.absent.end(), others.begin(), others.end());
       std::sort(candidate.absent.begin(), candidate.absent.end());
       return accept(std::move(candidate));
@@ -149,17 +149,17 @@ class Shrinker {
     return present;
   }
   // It may take longer than the best: with less going on it may break later, and still be smaller.
-  Staging without(const std::vector<std::string>& gone) const {
-    Staging staging = best_;
-    staging.length = length_max_;
-    staging.script = without_names(best_.script, gone);
-    staging.faults = without_names(best_.faults, gone);
-    return staging;
+  RunInputs without(const std::vector<std::string>& gone) const {
+    RunInputs inputs = best_;
+    inputs.length = length_max_;
+    inputs.script = without_names(best_.script, gone);
+    inputs.faults = without_names(best_.faults, gone);
+    return inputs;
   }
 
   // Halves, quarters, ... and single steps, from the last to the first: what comes late is often
   // what comes after the break.
-  bool take_steps(Script Staging::*list) {
+  bool take_steps(Script RunInputs::*list) {
     const std::size_t before = (best_.*list).size();
     for (std::size_t size = before; size > 0; size /= 2) {
       for (std::size_t end = (best_.*list).size(); end > 0; end -= std::min(size, end)) {
@@ -171,10 +171,10 @@ class Shrinker {
     return (best_.*list).size() < before;
   }
   // A fault and its remedy, which may stand far apart: one without the other breaks something else.
-  bool take_pairs(Script Staging::*list) {
+  bool take_pairs(Script RunInputs::*list) {
     for (std::size_t second = (best_.*list).size(); second-- > 1;) {
       for (std::size_t first = second; first-- > 0;) {
-        Staging candidate = without({});
+        RunInputs candidate = without({});
         Script& script = candidate.*list;
         script.erase(script.begin() + static_cast<std::ptrdiff_t>(second));
         script.erase(script.begin() + static_cast<std::ptrdiff_t>(first));
@@ -183,18 +183,18 @@ class Shrinker {
     }
     return false;
   }
-  bool take_chunk(Script Staging::*list, std::size_t begin, std::size_t end, Waiting waiting) {
-    const bool are_separate = list == &Staging::faults;
+  bool take_chunk(Script RunInputs::*list, std::size_t begin, std::size_t end, Waiting waiting) {
+    const bool are_separate = list == &RunInputs::faults;
     if (are_separate && waiting == Waiting::handed_on) return false;
     auto rest = without_steps(best_.*list, begin, end, waiting);
     if (!rest) return false;
-    Staging candidate = without({});
+    RunInputs candidate = without({});
     candidate.*list = *std::move(rest);
     return accept(std::move(candidate));
   }
 
   const ShrinkTask& task_;
-  Staging best_;
+  RunInputs best_;
   std::uint64_t events_ = 0;      // of the best
   std::uint64_t events_max_ = 0;  // of the start, up to where it breaks
   Duration length_max_{};         // twice as long as that took

@@ -20,14 +20,14 @@
 namespace dsys::fault_injection {
 
 // What can be made smaller in a run.
-struct Staging {
+struct RunInputs {
   unsigned nodes = 0;
   std::vector<std::string> absent;  // who take no part
   std::vector<std::string> script;  // without `random`: the steps that it came to
   std::vector<std::string> faults;  // beside the script, each on its own
   Duration length{};
 
-  bool operator==(const Staging&) const = default;
+  bool operator==(const RunInputs&) const = default;
 };
 
 // What a run came to.
@@ -38,16 +38,16 @@ struct Trial {
 };
 
 struct ShrinkTask {
-  Staging start;
+  RunInputs start;
   unsigned nodes_min = 1;
   std::vector<std::string> others;  // who may be left out
   std::uint64_t runs_max = 200;
   std::uint64_t events_max = 5'000'000;  // of all runs; the last one may go beyond
-  std::function<Trial(const Staging& staging)> run;
+  std::function<Trial(const RunInputs& inputs)> run;
 };
 
 struct Shrunk {
-  Staging staging;
+  RunInputs inputs;
   std::uint64_t events = 0;
   std::uint64_t runs = 0;  // that it took
 };

@@ -1,8 +1,8 @@
 #include "common/grading/failure_report.hpp"
 
 #include "common/core/text.hpp"
+#include "common/grading/deductions.hpp"
 #include "common/grading/grade.hpp"
-#include "common/grading/losses.hpp"
 #include "common/narration/causal_past.hpp"
 #include "common/narration/counterexample_printer.hpp"
 #include "common/narration/run_report.hpp"
@@ -32,14 +32,14 @@ constexpr std::size_t path_lines_max = 14;
 // --- The events that lead to a break ---
 
 // The run as it is told: the shrunk one, if there is one.
-problem::Recording run_again(const Graded& graded, const Loss& loss) {
-  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
-  const narration::Breakage breakage = breakage_of(loss);
-  problem::RunRequest request{.scenario = breakage.scenario,
-                              .options = shrunk == nullptr ? breakage.options : shrunk->options,
+problem::Recording run_again(const Graded& graded, const Deduction& deduction) {
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, deduction);
+  const narration::FailingRun failing_run = failing_run_of(deduction);
+  problem::RunRequest request{.scenario = failing_run.scenario,
+                              .options = shrunk == nullptr ? failing_run.options : shrunk->options,
                               .record = trace::Detail::all};
   request.options.stop_when_broken = true;
-  if (!breakage.property.empty()) request.properties = {breakage.property};
+  if (!failing_run.property.empty()) request.properties = {failing_run.property};
   graded.implementation.play_in(request);
   return graded.problem->run(request);
 }
@@ -56,9 +56,10 @@ void print_events(std::span<const trace::Entry> entries, terminal::Terminal& ter
   }
 }
 
-void print_causal_past(const Graded& graded, const Loss& loss, terminal::Terminal& terminal) {
-  const std::uint64_t end = loss.failure ? loss.failure->event : loss.verdict.event;
-  std::vector<trace::Entry> entries = run_again(graded, loss).entries;
+void print_causal_past(const Graded& graded, const Deduction& deduction,
+                       terminal::Terminal& terminal) {
+  const std::uint64_t end = deduction.failure ? deduction.failure->event : deduction.verdict.event;
+  std::vector<trace::Entry> entries = run_again(graded, deduction).entries;
   if (end != 0) entries.resize(std::min<std::size_t>(entries.size(), end));
   std::vector<trace::Entry> path = narration::causal_past(entries);
   const std::size_t cut = path.size() > path_lines_max ? path.size() - path_lines_max : 0;
@@ -73,8 +74,9 @@ void print_causal_past(const Graded& graded, const Loss& loss, terminal::Termina
                     : fmt::format("    What led to it, the last {} of {} events:", path_lines_max,
                                   path.size()));
   print_events(std::span(path).subspan(cut), terminal);
-  narration::print_who_waits(entries, std::span(path).subspan(cut), loss.verdict, "    ", terminal);
-  const std::string doubled = narration::doubled_request(entries, loss.verdict);
+  narration::print_who_waits(entries, std::span(path).subspan(cut), deduction.verdict, "    ",
+                             terminal);
+  const std::string doubled = narration::doubled_request(entries, deduction.verdict);
   if (!doubled.empty()) terminal.paragraph(doubled, 4);
 }
 
@@ -101,8 +103,9 @@ bool asks_for_something(std::span<const trace::Entry> rest, const trace::Entry& 
 
 // The first message or timer of a type that never made the program do anything: perhaps its handler
 // is still to be written.
-void print_unanswered(const Graded& graded, const Loss& loss, terminal::Terminal& terminal) {
-  const std::vector<trace::Entry> entries = run_again(graded, loss).entries;
+void print_unanswered(const Graded& graded, const Deduction& deduction,
+                      terminal::Terminal& terminal) {
+  const std::vector<trace::Entry> entries = run_again(graded, deduction).entries;
   std::set<std::string_view> heeded;
   std::vector<const trace::Entry*> unheeded;
   for (std::size_t i = 0; i < entries.size(); ++i) {
@@ -137,27 +140,28 @@ void print_unanswered(const Graded& graded, const Loss& loss, terminal::Terminal
 
 // --- One story ---
 
-void print_reason(const Loss& loss, terminal::Terminal& terminal) {
-  switch (loss.kind) {
-    case Loss::Kind::broken:
-      if (loss.run == RunKind::search) {
-        narration::print_broken(loss.verdict, narration::at_step(loss.verdict), terminal);
+void print_reason(const Deduction& deduction, terminal::Terminal& terminal) {
+  switch (deduction.kind) {
+    case Deduction::Kind::broken:
+      if (deduction.run == RunKind::search) {
+        narration::print_broken(deduction.verdict, narration::at_step(deduction.verdict), terminal);
       } else {
-        narration::print_broken(loss.verdict, terminal);
+        narration::print_broken(deduction.verdict, terminal);
       }
       break;
-    case Loss::Kind::failed:
-      narration::print_failure(*loss.failure, terminal);
+    case Deduction::Kind::failed:
+      narration::print_failure(*deduction.failure, terminal);
       break;
     default:
-      terminal.paragraph(loss_sentence(loss), 4);
+      terminal.paragraph(deduction_sentence(deduction), 4);
   }
 }
 
 // A search starts where the story gets interesting, and its way is a shortest one: it is told
 // whole.
-void print_search(const Graded& graded, const Loss& loss, terminal::Terminal& terminal) {
-  const model_checker::Exploration& exploration = *find_exploration(*graded.problem, loss.scenario);
+void print_search(const Graded& graded, const Deduction& deduction, terminal::Terminal& terminal) {
+  const model_checker::Exploration& exploration =
+      *find_exploration(*graded.problem, deduction.scenario);
   terminal.paragraph(
       fmt::format("Every order of events was tried, from an opening on. Search {}: {}.",
                   exploration.name, exploration.title),
@@ -166,18 +170,18 @@ void print_search(const Graded& graded, const Loss& loss, terminal::Terminal& te
     terminal.paragraph(fmt::format("Opening: {}.", exploration.opening_text()), 4);
   }
   problem::ExploreRequest request{.exploration = std::string(exploration.name)};
-  if (loss.kind == Loss::Kind::broken) request.properties = {loss.verdict.text.id};
+  if (deduction.kind == Deduction::Kind::broken) request.properties = {deduction.verdict.text.id};
   graded.implementation.play_in(request);
-  const problem::Path path = graded.problem->retrace(request, loss.way);
-  terminal.line(fmt::format("    A shortest way, {}:", counted(loss.way.size(), "step")));
+  const problem::Path path = graded.problem->retrace(request, deduction.way);
+  terminal.line(fmt::format("    A shortest way, {}:", counted(deduction.way.size(), "step")));
   narration::print_way(path, terminal);
   terminal.line();
 }
 
 // The loss as the shrunk run has it: broken earlier, at another event, for another reason.
-Loss as_told(const Graded& graded, const Loss& loss) {
-  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
-  Loss told = loss;
+Deduction as_told(const Graded& graded, const Deduction& deduction) {
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, deduction);
+  Deduction told = deduction;
   if (shrunk == nullptr) return told;
   if (shrunk->verdict() != nullptr) told.verdict = *shrunk->verdict();
   told.failure = shrunk->result.failure;
@@ -185,42 +189,43 @@ Loss as_told(const Graded& graded, const Loss& loss) {
 }
 
 // Where it was lost, and what led to it.
-void print_run(const Graded& graded, const Loss& loss, const Loss& told,
+void print_run(const Graded& graded, const Deduction& deduction, const Deduction& told,
                terminal::Terminal& terminal) {
-  const simulator::Scenario& scenario = *find_scenario(*graded.problem, loss.scenario);
+  const simulator::Scenario& scenario = *find_scenario(*graded.problem, deduction.scenario);
   terminal.paragraph(fmt::format("Scenario {} ({}), seed {}: {}.", scenario.name, scenario.id,
-                                 loss.seed, scenario.title),
+                                 deduction.seed, scenario.title),
                      4);
-  if (loss.misfortune) {
+  if (deduction.injected_fault) {
     terminal.paragraph(
-        fmt::format("{} more: {}.", loss.misfortune->is_pair ? "Two faults" : "One fault",
-                    loss.misfortune->sentence),
+        fmt::format("{} more: {}.", deduction.injected_fault->is_pair ? "Two faults" : "One fault",
+                    deduction.injected_fault->sentence),
         4);
   }
-  const bool has_path = loss.kind == Loss::Kind::failed ||
-                        (loss.kind == Loss::Kind::broken && loss.verdict.event != 0);
-  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
+  const bool has_path = deduction.kind == Deduction::Kind::failed ||
+                        (deduction.kind == Deduction::Kind::broken && deduction.verdict.event != 0);
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, deduction);
   if (shrunk != nullptr)
     terminal.paragraph(narration::shrunk_sentence(*graded.problem, *shrunk), 4);
   if (has_path) print_causal_past(graded, told, terminal);
 }
 
-void print_story_of(const Graded& graded, const GroupResult& result, const Loss& loss,
+void print_story_of(const Graded& graded, const GroupResult& result, const Deduction& deduction,
                     terminal::Terminal& terminal) {
   const problem::Group& group = *result.group;
   terminal.line();
   terminal.line(terminal.styled(
       terminal::Style::strong,
-      fmt::format("{} {}: {} lost", group.id, group.name, counted(loss.points, "point"))));
-  if (loss.kind == Loss::Kind::not_run) return terminal.paragraph(loss_sentence(loss), 4);
-  const Loss told = as_told(graded, loss);
-  if (loss.run == RunKind::search) {
-    print_search(graded, loss, terminal);
+      fmt::format("{} {}: {} lost", group.id, group.name, counted(deduction.points, "point"))));
+  if (deduction.kind == Deduction::Kind::not_run)
+    return terminal.paragraph(deduction_sentence(deduction), 4);
+  const Deduction told = as_told(graded, deduction);
+  if (deduction.run == RunKind::search) {
+    print_search(graded, deduction, terminal);
   } else {
-    print_run(graded, loss, told, terminal);
+    print_run(graded, deduction, told, terminal);
   }
   print_reason(told, terminal);
-  if (loss.kind == Loss::Kind::not_seen) print_unanswered(graded, loss, terminal);
+  if (deduction.kind == Deduction::Kind::not_seen) print_unanswered(graded, deduction, terminal);
   if (graded.hints != Hints::none) {
     terminal.labelled("    Hint:   ", hint_of(graded.problem->rubric, group, told));
   }
@@ -229,97 +234,100 @@ void print_story_of(const Graded& graded, const GroupResult& result, const Loss&
   }
   terminal.labelled("    Read:   ", fmt::format("dsys {} read --section \"{}\"",
                                                 graded.problem->name, group.section));
-  narration::print_command("    Replay: ", replay_command(graded, loss), terminal);
+  narration::print_command("    Replay: ", replay_command(graded, deduction), terminal);
 }
 
 // There is no story then.
-bool has_never_run(const Loss& loss) {
-  return loss.failure && (loss.failure->what.starts_with("does not start") ||
-                          loss.failure->what.starts_with("does not build"));
+bool has_never_run(const Deduction& deduction) {
+  return deduction.failure && (deduction.failure->what.starts_with("does not start") ||
+                               deduction.failure->what.starts_with("does not build"));
 }
 
 // In a report each group is read by itself.
-void print_in_report(const Graded& graded, const ToldLoss& one, terminal::Terminal& terminal) {
-  const Loss& loss = *one.loss;
-  terminal.line(loss_sentence(loss));
-  if (has_never_run(loss)) {
-    if (!loss.failure->last_words.empty()) terminal.line(loss.failure->last_words);
+void print_in_report(const Graded& graded, const ReportedDeduction& one,
+                     terminal::Terminal& terminal) {
+  const Deduction& deduction = *one.deduction;
+  terminal.line(deduction_sentence(deduction));
+  if (has_never_run(deduction)) {
+    if (!deduction.failure->last_words.empty()) terminal.line(deduction.failure->last_words);
   } else if (one.same_as.empty()) {
-    print_story_of(graded, *one.result, loss, terminal);
+    print_story_of(graded, *one.result, deduction, terminal);
   } else {
-    if (loss.failure) narration::print_failure(*loss.failure, terminal);
+    if (deduction.failure) narration::print_failure(*deduction.failure, terminal);
     terminal.line(fmt::format("    The story is told under {}.", one.same_as));
-    narration::print_command("    Replay: ", replay_command(graded, loss), terminal);
+    narration::print_command("    Replay: ", replay_command(graded, deduction), terminal);
   }
 }
 
 // --- One run to look at ---
 
-visualizer::Sight sight_of_loss(const Graded& graded, const problem::Group& group,
-                                const Loss& loss) {
+visualizer::Sight sight_of_deduction(const Graded& graded, const problem::Group& group,
+                                     const Deduction& deduction) {
   const problem::Problem& problem = *graded.problem;
-  const narration::Breakage breakage = breakage_of(loss);
+  const narration::FailingRun failing_run = failing_run_of(deduction);
   std::vector<std::string_view> judged;
-  if (!breakage.property.empty()) judged = {breakage.property};
-  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
-  narration::RunSpec run{.scenario = breakage.scenario,
-                         .run = shrunk == nullptr ? breakage.options : shrunk->options};
+  if (!failing_run.property.empty()) judged = {failing_run.property};
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, deduction);
+  narration::RunSpec run{.scenario = failing_run.scenario,
+                         .run = shrunk == nullptr ? failing_run.options : shrunk->options};
   run.run.stop_when_broken = true;
   visualizer::Sight sight =
-      loss.run == RunKind::search
+      deduction.run == RunKind::search
           ? visualizer::sight_of_way(problem, graded.implementation,
-                                     {.exploration = breakage.scenario, .properties = judged},
-                                     loss.way)
+                                     {.exploration = failing_run.scenario, .properties = judged},
+                                     deduction.way)
           : visualizer::sight_of_run(problem, graded.implementation, run, judged);
   sight.title = fmt::format("{} {}: {} lost in {}", group.id, group.name,
-                            counted(loss.points, "point"), loss.scenario);
-  sight.about =
-      loss.run == RunKind::search
-          ? sight.about
-          : fmt::format("Seed {}: {}.", loss.seed, find_scenario(problem, loss.scenario)->title);
+                            counted(deduction.points, "point"), deduction.scenario);
+  sight.about = deduction.run == RunKind::search
+                    ? sight.about
+                    : fmt::format("Seed {}: {}.", deduction.seed,
+                                  find_scenario(problem, deduction.scenario)->title);
   if (graded.hints != Hints::none) {
-    sight.about += fmt::format(" Hint: {}", hint_of(problem.rubric, group, as_told(graded, loss)));
+    sight.about +=
+        fmt::format(" Hint: {}", hint_of(problem.rubric, group, as_told(graded, deduction)));
   }
-  sight.command = replay_command(graded, loss);
+  sight.command = replay_command(graded, deduction);
   visualizer::Film& film = sight.films[0];
-  if (loss.kind == Loss::Kind::not_seen || !film.is_broken) film.point = loss_sentence(loss);
+  if (deduction.kind == Deduction::Kind::not_seen || !film.is_broken)
+    film.point = deduction_sentence(deduction);
   film.is_broken = true;
   return sight;
 }
 
 }  // namespace
 
-visualizer::Album album_of_losses(const Graded& graded) {
+visualizer::Album album_of_deductions(const Graded& graded) {
   visualizer::Album album{
       .title = fmt::format("dsys {} grade: {}", graded.problem->name, graded.implementation.text()),
       .if_empty = "No point is lost."};
-  for (const ToldLoss& one : told_losses(graded.grade)) {
-    if (has_never_run(*one.loss)) {
+  for (const ReportedDeduction& one : reported_deductions(graded.grade)) {
+    if (has_never_run(*one.deduction)) {
       album.if_empty =
-          fmt::format("There is no run to show: the program {}", one.loss->failure->what);
+          fmt::format("There is no run to show: the program {}", one.deduction->failure->what);
       break;
     }
-    if (one.loss->kind == Loss::Kind::not_run) continue;
+    if (one.deduction->kind == Deduction::Kind::not_run) continue;
     if (one.same_as.empty()) {
-      album.sights.push_back(sight_of_loss(graded, *one.result->group, *one.loss));
+      album.sights.push_back(sight_of_deduction(graded, *one.result->group, *one.deduction));
     }
   }
   return album;
 }
 
-std::string replay_command(const Graded& graded, const Loss& loss) {
+std::string replay_command(const Graded& graded, const Deduction& deduction) {
   const std::string_view problem = graded.problem->name;
   const std::string kit = graded.students_kit.empty() ? "" : " " + shell_quote(graded.students_kit);
-  if (loss.run == RunKind::search) {
+  if (deduction.run == RunKind::search) {
     if (!kit.empty())
-      return fmt::format("dsys {} check{} --explore {}", problem, kit, loss.scenario);
-    return fmt::format("dsys {} check --explore {} --impl {}", problem, loss.scenario,
+      return fmt::format("dsys {} check{} --explore {}", problem, kit, deduction.scenario);
+    return fmt::format("dsys {} check --explore {} --impl {}", problem, deduction.scenario,
                        shell_quote(graded.implementation.word()));
   }
-  narration::RunSpec options{.scenario = std::string(loss.scenario),
+  narration::RunSpec options{.scenario = std::string(deduction.scenario),
                              .implementation = graded.implementation.word()};
-  options.run = breakage_of(loss).options;
-  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
+  options.run = failing_run_of(deduction).options;
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, deduction);
   if (shrunk != nullptr)
     options = narration::shrunk_demo(options.scenario, options.implementation, *shrunk);
   // The folder in place of its command: so the program is built first.
@@ -330,17 +338,17 @@ std::string replay_command(const Graded& graded, const Loss& loss) {
 }
 
 void print_stories(const Graded& graded, terminal::Terminal& terminal) {
-  for (const ToldLoss& one : told_losses(graded.grade)) {
-    if (has_never_run(*one.loss)) {
+  for (const ReportedDeduction& one : reported_deductions(graded.grade)) {
+    if (has_never_run(*one.deduction)) {
       terminal.line();
-      return narration::print_failure(*one.loss->failure, terminal);
+      return narration::print_failure(*one.deduction->failure, terminal);
     }
     if (one.same_as.empty()) {
-      print_story_of(graded, *one.result, *one.loss, terminal);
+      print_story_of(graded, *one.result, *one.deduction, terminal);
       continue;
     }
     const problem::Group& group = *one.result->group;
-    const std::string points = counted(one.loss->points, "point");
+    const std::string points = counted(one.deduction->points, "point");
     terminal.line();
     terminal.paragraph(one.same_as == group.id
                            ? fmt::format("The same costs {} more in {}.", points, group.id)
@@ -350,15 +358,15 @@ void print_stories(const Graded& graded, terminal::Terminal& terminal) {
 }
 
 std::vector<std::string> group_stories(const Graded& graded) {
-  const std::vector<ToldLoss> losses = told_losses(graded.grade);
+  const std::vector<ReportedDeduction> deductions = reported_deductions(graded.grade);
   std::vector<std::string> stories;
   for (const GroupResult& result : graded.grade.groups) {
     stories.push_back(terminal::printed([&](terminal::Terminal& terminal) {
       bool is_first = true;
-      for (const ToldLoss& one : losses) {
+      for (const ReportedDeduction& one : deductions) {
         if (one.result != &result || one.same_as == result.group->id) continue;
-        const bool is_news = is_first || one.loss->kind != Loss::Kind::not_run;
-        if (!is_news || (!is_first && has_never_run(*one.loss))) continue;
+        const bool is_news = is_first || one.deduction->kind != Deduction::Kind::not_run;
+        if (!is_news || (!is_first && has_never_run(*one.deduction))) continue;
         if (!std::exchange(is_first, false)) terminal.line();
         print_in_report(graded, one, terminal);
       }

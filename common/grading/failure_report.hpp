@@ -13,7 +13,7 @@
 namespace dsys::grading {
 
 // The run that a loss comes from, shrunk if it could be, as it is made again with the whole trace.
-std::string replay_command(const Graded& graded, const Loss& loss);
+std::string replay_command(const Graded& graded, const Deduction& deduction);
 
 // Every lost point as a story.
 void print_stories(const Graded& graded, terminal::Terminal& terminal);
@@ -22,6 +22,6 @@ void print_stories(const Graded& graded, terminal::Terminal& terminal);
 std::vector<std::string> group_stories(const Graded& graded);
 
 // And as runs to look at.
-visualizer::Album album_of_losses(const Graded& graded);
+visualizer::Album album_of_deductions(const Graded& graded);
 
 }  // namespace dsys::grading

@@ -2,7 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/grading/losses.hpp"
+#include "common/grading/deductions.hpp"
 #include "common/os/parallel_for.hpp"
 #include "common/problem/implementation_choice.hpp"
 #include "common/problem/problem.hpp"
@@ -37,22 +37,22 @@ constexpr std::uint64_t runs_of_all_stories = 120;
 constexpr std::uint64_t runs_of_story_min = 10;
 
 // Makes the runs smaller that stories are told of. Each is a piece of work of its own.
-void shrink_losses(Graded& all, unsigned jobs) {
-  std::vector<const Loss*> told;
-  for (const ToldLoss& one : told_losses(all.grade)) {
-    const bool has_run =
-        one.loss->kind == Loss::Kind::broken || one.loss->kind == Loss::Kind::failed;
-    const bool is_shortest = one.loss->run == RunKind::search;
-    if (has_run && !is_shortest && one.same_as.empty()) told.push_back(one.loss);
+void shrink_deductions(Graded& all, unsigned jobs) {
+  std::vector<const Deduction*> told;
+  for (const ReportedDeduction& one : reported_deductions(all.grade)) {
+    const bool has_run = one.deduction->kind == Deduction::Kind::broken ||
+                         one.deduction->kind == Deduction::Kind::failed;
+    const bool is_shortest = one.deduction->run == RunKind::search;
+    if (has_run && !is_shortest && one.same_as.empty()) told.push_back(one.deduction);
   }
   terminal::ProgressBar bar("shrinking");
   std::mutex mutex;
   std::size_t done = 0;
   parallel_for(0, told.size(), jobs, [&](std::size_t i) {
-    narration::Breakage breakage = breakage_of(*told[i]);
-    breakage.runs_max = std::clamp(runs_of_all_stories / told.size(), runs_of_story_min,
-                                   narration::runs_of_program_max);
-    auto shrunk = narration::shrunk_run(*all.problem, all.implementation, breakage);
+    narration::FailingRun failing_run = failing_run_of(*told[i]);
+    failing_run.runs_max = std::clamp(runs_of_all_stories / told.size(), runs_of_story_min,
+                                      narration::runs_of_program_max);
+    auto shrunk = narration::shrunk_run(*all.problem, all.implementation, failing_run);
     const std::scoped_lock lock(mutex);
     if (shrunk) all.shrunk.emplace(run_key(*told[i]), *std::move(shrunk));
     bar.show(++done, told.size());
@@ -90,15 +90,15 @@ Graded graded(const problem::Problem& problem, const problem::ImplementationChoi
                     {.stage = options.stage,
                      .group = options.group,
                      .jobs = options.jobs,
-                     .patience = problem.patience,
-                     .stops_at_loss = options.first_loss,
+                     .fault_durations = problem.fault_durations,
+                     .stops_at_deduction = options.first_deduction,
                      .run = [&](const GradedRun& run) { return outcome_of(problem, choice, run); },
                      .progress = [&](std::size_t done, std::size_t of) { bar.show(done, of); }});
-  if (options.first_loss) return all;
+  if (options.first_deduction) return all;
   const bool has_failed = all.grade.points == 0;
   if (!has_failed) all.efficiency = measure(problem, choice);
   all.reference = measure(problem, {});
-  shrink_losses(all, options.jobs);
+  shrink_deductions(all, options.jobs);
   return all;
 }
 
@@ -159,8 +159,8 @@ Graded graded_program(const problem::Problem& problem, const GradeOptions& optio
   return all;
 }
 
-const narration::ShrunkRun* find_shrunk(const Graded& graded, const Loss& loss) {
-  const auto found = graded.shrunk.find(run_key(loss));
+const narration::ShrunkRun* find_shrunk(const Graded& graded, const Deduction& deduction) {
+  const auto found = graded.shrunk.find(run_key(deduction));
   return found == graded.shrunk.end() ? nullptr : &found->second;
 }
 

@@ -27,7 +27,7 @@ struct GradeOptions {
   unsigned pass = pass_percent;  // the passing score, in percent
   Hints hints = Hints::first;
   bool timing = false;                        // report the time that the runs took
-  bool first_loss = false;                    // stop at the first lost point
+  bool first_deduction = false;               // stop at the first lost point
   std::vector<std::string> scenario_files{};  // their runs form an additional last stage
 };
 
@@ -64,6 +64,6 @@ Outcome outcome_of(const problem::Problem& problem, const problem::Implementatio
                    const GradedRun& run);
 
 // Null if the run could not be made smaller.
-const narration::ShrunkRun* find_shrunk(const Graded& graded, const Loss& loss);
+const narration::ShrunkRun* find_shrunk(const Graded& graded, const Deduction& deduction);
 
 }  // namespace dsys::grading

@@ -2,9 +2,9 @@
 
 #include "common/core/text.hpp"
 #include "common/formats/json.hpp"
+#include "common/grading/deductions.hpp"
 #include "common/grading/failure_report.hpp"
 #include "common/grading/grade.hpp"
-#include "common/grading/losses.hpp"
 #include "common/grading/scoring.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/narration/shrunk_run.hpp"
@@ -21,17 +21,17 @@
 namespace dsys::grading {
 namespace {
 
-std::string_view word_of(Loss::Kind kind) {
+std::string_view word_of(Deduction::Kind kind) {
   switch (kind) {
-    case Loss::Kind::broken:
+    case Deduction::Kind::broken:
       return "broken";
-    case Loss::Kind::failed:
+    case Deduction::Kind::failed:
       return "failed";
-    case Loss::Kind::storm:
+    case Deduction::Kind::storm:
       return "storm";
-    case Loss::Kind::not_seen:
+    case Deduction::Kind::not_seen:
       return "not_seen";
-    case Loss::Kind::not_run:
+    case Deduction::Kind::not_run:
       return "not_run";
   }
   return "?";
@@ -41,7 +41,7 @@ std::string_view word_of(RunKind run) {
   switch (run) {
     case RunKind::scenario:
       return "scenario";
-    case RunKind::drill:
+    case RunKind::sweep:
       return "drill";
     case RunKind::search:
       return "search";
@@ -49,27 +49,29 @@ std::string_view word_of(RunKind run) {
   return "?";
 }
 
-Json loss_json(const Graded& graded, const GroupResult& result, const Loss& loss) {
-  const bool has_verdict = loss.kind == Loss::Kind::broken || loss.kind == Loss::Kind::not_seen;
-  const narration::ShrunkRun* const shrunk = find_shrunk(graded, loss);
+Json deduction_json(const Graded& graded, const GroupResult& result, const Deduction& deduction) {
+  const bool has_verdict =
+      deduction.kind == Deduction::Kind::broken || deduction.kind == Deduction::Kind::not_seen;
+  const narration::ShrunkRun* const shrunk = find_shrunk(graded, deduction);
   return {
-      {"kind", word_of(loss.kind)},
-      {"points", loss.points},
-      {"run", word_of(loss.run)},
-      {"scenario", loss.scenario},
-      {"seed", loss.seed},
-      {"faults", loss.misfortune ? Json(loss.misfortune->faults) : Json::array()},
-      {"sentence", loss_sentence(loss)},
-      {"verdict", has_verdict ? narration::verdict_json(loss.verdict) : Json()},
-      {"failure", narration::failure_json(loss.failure)},
-      {"hint", graded.hints == Hints::none ? std::string_view()
-                                           : hint_of(graded.problem->rubric, *result.group, loss)},
+      {"kind", word_of(deduction.kind)},
+      {"points", deduction.points},
+      {"run", word_of(deduction.run)},
+      {"scenario", deduction.scenario},
+      {"seed", deduction.seed},
+      {"faults", deduction.injected_fault ? Json(deduction.injected_fault->faults) : Json::array()},
+      {"sentence", deduction_sentence(deduction)},
+      {"verdict", has_verdict ? narration::verdict_json(deduction.verdict) : Json()},
+      {"failure", narration::failure_json(deduction.failure)},
+      {"hint", graded.hints == Hints::none
+                   ? std::string_view()
+                   : hint_of(graded.problem->rubric, *result.group, deduction)},
       {"section", result.group->section},
-      {"replay", replay_command(graded, loss)},
-      {"steps", Json::array_of(loss.way, Json::raw)},
+      {"replay", replay_command(graded, deduction)},
+      {"steps", Json::array_of(deduction.way, Json::raw)},
       {"shrunk", shrunk == nullptr
                      ? Json()
-                     : narration::shrunk_json(*graded.problem, std::string(loss.scenario),
+                     : narration::shrunk_json(*graded.problem, std::string(deduction.scenario),
                                               graded.implementation.word(), *shrunk)}};
 }
 
@@ -85,13 +87,15 @@ Json points_json(const Graded& graded, unsigned points) {
 }
 
 Json group_json(const Graded& graded, const GroupResult& result) {
-  const auto to_json = [&](const Loss& loss) { return loss_json(graded, result, loss); };
+  const auto to_json = [&](const Deduction& deduction) {
+    return deduction_json(graded, result, deduction);
+  };
   return {{"id", result.group->id},
           {"name", result.group->name},
           {"stage", result.stage},
           {"points", points_json(graded, result.points)},
           {"of", problem::points_of(*result.group)},
-          {"losses", Json::array_of(result.losses, to_json)}};
+          {"losses", Json::array_of(result.deductions, to_json)}};
 }
 
 Json cost_json(const Cost& cost) {
@@ -141,14 +145,14 @@ std::string junit_suite(const Graded& graded, const std::vector<std::string>& st
     const std::string head =
         fmt::format(R"(  <testcase classname="{}" name="{} {}" time="0")", class_name,
                     xml_text(one.group->id), xml_text(one.group->name));
-    if (one.losses.empty()) {
+    if (one.deductions.empty()) {
       cases += head + "/>\n";
       continue;
     }
     ++failures;
     cases += fmt::format(
         "{}>\n    <failure message=\"{} of {} points\" type=\"{}\">{}</failure>\n  </testcase>\n",
-        head, one.points, problem::points_of(*one.group), word_of(one.losses[0].kind),
+        head, one.points, problem::points_of(*one.group), word_of(one.deductions[0].kind),
         xml_text(stories[i]));
   }
   double seconds = 0;
@@ -168,7 +172,7 @@ Json gradescope_json(const Graded& graded, const std::vector<std::string>& stori
                      {"number", one.group->id},
                      {"score", one.points},
                      {"max_score", problem::points_of(*one.group)},
-                     {"status", one.losses.empty() ? "passed" : "failed"},
+                     {"status", one.deductions.empty() ? "passed" : "failed"},
                      {"output", stories[i]},
                      {"visibility", "visible"}});
   }

@@ -26,32 +26,37 @@ std::size_t affordable(std::size_t wanted, const properties::RunResult& first) {
   constexpr std::uint64_t events_of_run = 1000;
   constexpr std::size_t runs_min = 3;
   const std::uint64_t events =
-      std::max<std::uint64_t>(wanted, problem::runs_of_mishap) * events_of_run;
+      std::max<std::uint64_t>(wanted, problem::runs_of_fault_type) * events_of_run;
   const std::size_t runs = events / std::max<std::uint64_t>(first.events, 1);
   return std::min(wanted, std::max(runs, runs_min));
 }
 
-problem::Drill single_of(const problem::Drill& drill, fault_injection::Mishap mishap) {
-  return {.scenario = drill.scenario, .mishaps = {mishap}, .time = drill.time, .most = drill.most};
+problem::FaultSweep single_of(const problem::FaultSweep& sweep,
+                              fault_injection::FaultType fault_type) {
+  return {.scenario = sweep.scenario,
+          .fault_types = {fault_type},
+          .time = sweep.time,
+          .most = sweep.most};
 }
 
-bool is_run_of(const problem::Drill& drill, const GradedRun& run) {
-  if (run.kind != RunKind::drill || drill.scenario != run.scenario) return false;
-  if (!run.misfortune) return true;
-  if (run.misfortune->is_pair) return drill == *run.drill;
-  return contains(drill.mishaps, run.misfortune->mishap) && drill.time == run.drill->time &&
-         drill.most == run.drill->most;
+bool is_run_of(const problem::FaultSweep& sweep, const GradedRun& run) {
+  if (run.kind != RunKind::sweep || sweep.scenario != run.scenario) return false;
+  if (!run.injected_fault) return true;
+  if (run.injected_fault->is_pair) return sweep == *run.sweep;
+  return contains(sweep.fault_types, run.injected_fault->fault_type) &&
+         sweep.time == run.sweep->time && sweep.most == run.sweep->most;
 }
 
-const GradedRun& undisturbed_run(const problem::Drill& drill, const std::vector<GradedRun>& made) {
+const GradedRun& undisturbed_run(const problem::FaultSweep& sweep,
+                                 const std::vector<GradedRun>& made) {
   return *std::find_if(made.begin(), made.end(),
-                       [&](const GradedRun& run) { return is_run_of(drill, run); });
+                       [&](const GradedRun& run) { return is_run_of(sweep, run); });
 }
 
-fault_injection::Patience patience_in(const problem::Drill& drill,
-                                      fault_injection::Patience patience) {
-  if (drill.time > 0ns) patience.long_time = drill.time;
-  return patience;
+fault_injection::FaultDurations patience_in(const problem::FaultSweep& sweep,
+                                            fault_injection::FaultDurations fault_durations) {
+  if (sweep.time > 0ns) fault_durations.long_time = sweep.time;
+  return fault_durations;
 }
 
 }  // namespace
@@ -59,15 +64,15 @@ fault_injection::Patience patience_in(const problem::Drill& drill,
 bool concerns(const problem::Check& check, const GradedRun& run) {
   if (run.kind == RunKind::search) return contains(check.searches, run.scenario);
   if (run.kind == RunKind::scenario) return contains(check.scenarios, run.scenario);
-  return std::any_of(check.drills.begin(), check.drills.end(),
-                     [&](const problem::Drill& drill) { return is_run_of(drill, run); });
+  return std::any_of(check.sweeps.begin(), check.sweeps.end(),
+                     [&](const problem::FaultSweep& sweep) { return is_run_of(sweep, run); });
 }
 
 bool asks_for(const problem::Check& check, const GradedRun& run, std::string_view property) {
   return contains(check.properties, property) && concerns(check, run);
 }
 
-Demand::Demand(const problem::Rubric& rubric, unsigned stage, std::string_view group)
+RunPlan::RunPlan(const problem::Rubric& rubric, unsigned stage, std::string_view group)
     : rubric_(rubric) {
   for (unsigned number = 1; number <= rubric.stages.size(); ++number) {
     for (const problem::Group& one : rubric.stages[number - 1].groups) {
@@ -82,21 +87,21 @@ Demand::Demand(const problem::Rubric& rubric, unsigned stage, std::string_view g
   }
 }
 
-void Demand::add_runs_of(const problem::Check& check) {
+void RunPlan::add_runs_of(const problem::Check& check) {
   checks_.push_back(&check);
   for (const auto scenario : check.scenarios) add_new(scenarios_, scenario);
   for (const auto exploration : check.searches) add_new(searches_, exploration);
-  for (const problem::Drill& drill : check.drills) {
-    add_new(drilled_, drill.scenario);
-    for (const fault_injection::Mishap mishap : drill.mishaps)
-      add_new(singles_, single_of(drill, mishap));
-    if (drill.pairs > 0) add_new(paired_, drill);
+  for (const problem::FaultSweep& sweep : check.sweeps) {
+    add_new(swept_, sweep.scenario);
+    for (const fault_injection::FaultType fault_type : sweep.fault_types)
+      add_new(singles_, single_of(sweep, fault_type));
+    if (sweep.pairs > 0) add_new(paired_, sweep);
   }
 }
 
 // What is wrong mostly shows with the first seed: so all scenarios have it before any has the
 // second.
-std::vector<GradedRun> Demand::first_runs() const {
+std::vector<GradedRun> RunPlan::first_runs() const {
   std::vector<GradedRun> runs;
   const auto add_seed = [&](std::uint64_t seed) {
     for (const auto scenario : scenarios_) {
@@ -106,11 +111,11 @@ std::vector<GradedRun> Demand::first_runs() const {
     }
   };
   add_seed(1);
-  for (const auto scenario : drilled_) {
-    runs.push_back({.kind = RunKind::drill,
+  for (const auto scenario : swept_) {
+    runs.push_back({.kind = RunKind::sweep,
                     .scenario = scenario,
                     .properties = properties_,
-                    .finds_places = true});
+                    .finds_injection_points = true});
   }
   for (std::uint64_t seed = 2; seed <= problem::seeds_of_grading; ++seed) add_seed(seed);
   for (const auto exploration : searches_) {
@@ -119,59 +124,61 @@ std::vector<GradedRun> Demand::first_runs() const {
   return runs;
 }
 
-GradedRun Demand::run_of(const problem::Drill& drill,
-                         fault_injection::Misfortune misfortune) const {
-  return {.kind = RunKind::drill,
-          .scenario = drill.scenario,
+GradedRun RunPlan::run_of(const problem::FaultSweep& sweep,
+                          fault_injection::InjectedFault injected_fault) const {
+  return {.kind = RunKind::sweep,
+          .scenario = sweep.scenario,
           .properties = properties_,
-          .misfortune = std::move(misfortune),
-          .drill = &drill};
+          .injected_fault = std::move(injected_fault),
+          .sweep = &sweep};
 }
 
-std::vector<GradedRun> Demand::drilled_runs(const std::vector<GradedRun>& made,
-                                            const ResultOf& result_of,
-                                            const fault_injection::Patience& patience) const {
+std::vector<GradedRun> RunPlan::swept_runs(
+    const std::vector<GradedRun>& made, const ResultOf& result_of,
+    const fault_injection::FaultDurations& fault_durations) const {
   std::vector<GradedRun> runs;
-  for (const problem::Drill& drill : singles_) {
-    const properties::RunResult& first = result_of(undisturbed_run(drill, made));
-    const auto all =
-        fault_injection::misfortunes(first.places, drill.mishaps, patience_in(drill, patience));
-    for (fault_injection::Misfortune& one :
-         fault_injection::spread(all, affordable(drill.most, first))) {
-      GradedRun& run = runs.emplace_back(run_of(drill, std::move(one)));
-      run.finds_places =
+  for (const problem::FaultSweep& sweep : singles_) {
+    const properties::RunResult& first = result_of(undisturbed_run(sweep, made));
+    const auto all = fault_injection::injected_faults(first.injection_points, sweep.fault_types,
+                                                      patience_in(sweep, fault_durations));
+    for (fault_injection::InjectedFault& one :
+         fault_injection::spread(all, affordable(sweep.most, first))) {
+      GradedRun& run = runs.emplace_back(run_of(sweep, std::move(one)));
+      run.finds_injection_points =
           std::any_of(paired_.begin(), paired_.end(),
-                      [&](const problem::Drill& paired) { return is_run_of(paired, run); });
+                      [&](const problem::FaultSweep& paired) { return is_run_of(paired, run); });
     }
   }
   return runs;
 }
 
-std::vector<GradedRun> Demand::paired_runs(const std::vector<GradedRun>& made,
-                                           const ResultOf& result_of,
-                                           const fault_injection::Patience& patience) const {
+std::vector<GradedRun> RunPlan::paired_runs(
+    const std::vector<GradedRun>& made, const ResultOf& result_of,
+    const fault_injection::FaultDurations& fault_durations) const {
   std::vector<GradedRun> runs;
-  for (const problem::Drill& drill : paired_) {
-    std::vector<fault_injection::Aftermath> aftermaths;
-    for (const fault_injection::Mishap mishap :
-         drill.mishaps) {  // in its own order, whoever else is graded
+  for (const problem::FaultSweep& sweep : paired_) {
+    std::vector<fault_injection::SingleFaultRun> aftermaths;
+    for (const fault_injection::FaultType fault_type :
+         sweep.fault_types) {  // in its own order, whoever else is graded
       for (const GradedRun& run : made) {
-        if (!run.misfortune || run.misfortune->mishap != mishap || !is_run_of(drill, run)) continue;
-        aftermaths.push_back({&*run.misfortune, result_of(run).places});
+        if (!run.injected_fault || run.injected_fault->fault_type != fault_type ||
+            !is_run_of(sweep, run))
+          continue;
+        aftermaths.push_back({&*run.injected_fault, result_of(run).injection_points});
       }
     }
-    const properties::RunResult& first = result_of(undisturbed_run(drill, made));
-    for (fault_injection::Misfortune& both :
-         fault_injection::pairs_of(first.places, aftermaths, drill.mishaps,
-                                   patience_in(drill, patience), affordable(drill.pairs, first))) {
-      runs.push_back(run_of(drill, std::move(both)));
+    const properties::RunResult& first = result_of(undisturbed_run(sweep, made));
+    for (fault_injection::InjectedFault& both : fault_injection::pairs_of(
+             first.injection_points, aftermaths, sweep.fault_types,
+             patience_in(sweep, fault_durations), affordable(sweep.pairs, first))) {
+      runs.push_back(run_of(sweep, std::move(both)));
     }
   }
   return runs;
 }
 
-bool Demand::pays_for(const problem::Check& check, const GradedRun& run,
-                      const properties::PropertyText& property) const {
+bool RunPlan::pays_for(const problem::Check& check, const GradedRun& run,
+                       const properties::PropertyText& property) const {
   const auto names = [&](const Staged& one) {
     return contains(one.check->properties, property.id);
   };

@@ -14,10 +14,10 @@ namespace dsys::grading {
 bool concerns(const problem::Check& check, const GradedRun& run);
 bool asks_for(const problem::Check& check, const GradedRun& run, std::string_view property);
 
-class Demand {
+class RunPlan {
  public:
   // Of the checks up to a stage; if a group is named, only its runs are made.
-  Demand(const problem::Rubric& rubric, unsigned stage, std::string_view group);
+  RunPlan(const problem::Rubric& rubric, unsigned stage, std::string_view group);
 
   const std::vector<const problem::Check*>& checks() const { return checks_; }
 
@@ -25,10 +25,10 @@ class Demand {
   // with one fault, and with two.
   using ResultOf = std::function<const properties::RunResult&(const GradedRun& run)>;
   std::vector<GradedRun> first_runs() const;
-  std::vector<GradedRun> drilled_runs(const std::vector<GradedRun>& made, const ResultOf& result_of,
-                                      const fault_injection::Patience& patience) const;
+  std::vector<GradedRun> swept_runs(const std::vector<GradedRun>& made, const ResultOf& result_of,
+                                    const fault_injection::FaultDurations& fault_durations) const;
   std::vector<GradedRun> paired_runs(const std::vector<GradedRun>& made, const ResultOf& result_of,
-                                     const fault_injection::Patience& patience) const;
+                                     const fault_injection::FaultDurations& fault_durations) const;
 
   // A broken property costs whoever asks for it in this run. If nobody does, and it must hold
   // everywhere, it costs the first stage that has both the run and the property. That is so
@@ -43,17 +43,18 @@ class Demand {
   };
 
   void add_runs_of(const problem::Check& check);
-  GradedRun run_of(const problem::Drill& drill, fault_injection::Misfortune misfortune) const;
+  GradedRun run_of(const problem::FaultSweep& sweep,
+                   fault_injection::InjectedFault injected_fault) const;
 
   const problem::Rubric& rubric_;
   std::vector<Staged> whole_;  // of all stages
   std::vector<const problem::Check*> checks_;
   std::vector<std::string_view> properties_;
   std::vector<std::string_view> scenarios_;
-  std::vector<std::string_view> drilled_;
+  std::vector<std::string_view> swept_;
   std::vector<std::string_view> searches_;
-  std::vector<problem::Drill> singles_;  // each with one mishap
-  std::vector<problem::Drill> paired_;
+  std::vector<problem::FaultSweep> singles_;  // each with one mishap
+  std::vector<problem::FaultSweep> paired_;
 };
 
 }  // namespace dsys::grading

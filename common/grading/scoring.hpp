@@ -22,10 +22,10 @@ constexpr std::uint64_t calls_of_search = 20'000;
 
 // What is run for a grade: a scenario as it is; a short one, with every fault at every moment; or
 // every order of events from an opening on.
-enum class RunKind : std::uint8_t { scenario, drill, search };
+enum class RunKind : std::uint8_t { scenario, sweep, search };
 
 // Why a check earned nothing.
-struct Loss {
+struct Deduction {
   enum class Kind : std::uint8_t {
     broken,    // a property does not hold
     failed,    // the program could not go on
@@ -39,17 +39,17 @@ struct Loss {
   RunKind run = RunKind::scenario;
   std::string_view scenario;  // or exploration
   std::uint64_t seed = 1;
-  std::optional<fault_injection::Misfortune> misfortune{};  // of a drill
-  std::vector<std::string> way{};                           // of a search: its steps
-  properties::Verdict verdict;                              // broken, not_seen: of that property
-  std::optional<properties::RunFailure> failure;            // failed
+  std::optional<fault_injection::InjectedFault> injected_fault{};  // of a drill
+  std::vector<std::string> way{};                                  // of a search: its steps
+  properties::Verdict verdict;                    // broken, not_seen: of that property
+  std::optional<properties::RunFailure> failure;  // failed
 };
 
 struct GroupResult {
   const problem::Group* group = nullptr;
   unsigned stage = 1;
   unsigned points = 0;
-  std::vector<Loss> losses;
+  std::vector<Deduction> deductions;
 };
 
 // What the runs of one scenario took, or a search.
@@ -91,9 +91,9 @@ struct GradedRun {
   std::string_view scenario;
   std::uint64_t seed = 1;
   std::vector<std::string_view> properties{};
-  bool finds_places = false;
-  std::optional<fault_injection::Misfortune> misfortune{};
-  const problem::Drill* drill = nullptr;  // that the misfortune comes from
+  bool finds_injection_points = false;
+  std::optional<fault_injection::InjectedFault> injected_fault{};
+  const problem::FaultSweep* sweep = nullptr;  // that the misfortune comes from
 
   properties::RunOptions options() const;
 };
@@ -109,8 +109,9 @@ struct GradingOptions {
   unsigned stage = 0;        // up to this one; 0: all
   std::string_view group{};  // only its runs; empty: those of all
   unsigned jobs = 1;
-  fault_injection::Patience patience{};
-  bool stops_at_loss = false;  // once some points are lost; how many there would be is not known
+  fault_injection::FaultDurations fault_durations{};
+  bool stops_at_deduction =
+      false;  // once some points are lost; how many there would be is not known
   std::function<Outcome(const GradedRun& run)> run;                  // called by several threads
   std::function<void(std::size_t done, std::size_t of)> progress{};  // one at a time
 };
@@ -119,6 +120,6 @@ Grade grade(const problem::Rubric& rubric, const GradingOptions& options);
 
 // Where to look after a loss: by what went wrong, else by what the group is about.
 std::string_view hint_of(const problem::Rubric& rubric, const problem::Group& group,
-                         const Loss& loss);
+                         const Deduction& deduction);
 
 }  // namespace dsys::grading

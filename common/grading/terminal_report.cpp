@@ -1,8 +1,8 @@
 #include "common/grading/terminal_report.hpp"
 
+#include "common/grading/deductions.hpp"
 #include "common/grading/failure_report.hpp"
 #include "common/grading/grade.hpp"
-#include "common/grading/losses.hpp"
 #include "common/grading/scoring.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/os/shell_quoting.hpp"
@@ -29,13 +29,14 @@ std::string program_words(const GradeOptions& options) {
 }
 
 void print_group(const GroupResult& result, terminal::Terminal& terminal) {
-  const bool is_full = result.losses.empty();
+  const bool is_full = result.deductions.empty();
   const unsigned of = problem::points_of(*result.group);
   std::vector<std::string> causes;
-  for (const Loss& loss : result.losses) {
-    const std::string what = loss.kind == Loss::Kind::broken || loss.kind == Loss::Kind::not_seen
-                                 ? fmt::format("{} in {}", loss.verdict.text.id, loss.scenario)
-                                 : std::string(loss.scenario);
+  for (const Deduction& deduction : result.deductions) {
+    const std::string what =
+        deduction.kind == Deduction::Kind::broken || deduction.kind == Deduction::Kind::not_seen
+            ? fmt::format("{} in {}", deduction.verdict.text.id, deduction.scenario)
+            : std::string(deduction.scenario);
     if (std::count(causes.begin(), causes.end(), what) == 0) causes.push_back(what);
   }
   const std::string why = fmt::format("{}", fmt::join(causes, ", "));
@@ -61,7 +62,7 @@ std::string_view how_often(RunKind run) {
   switch (run) {
     case RunKind::scenario:
       return "";
-    case RunKind::drill:
+    case RunKind::sweep:
       return ", every fault";
     case RunKind::search:
       return ", every order";
@@ -165,15 +166,15 @@ void print_grade(const Graded& all, const GradeOptions& options, terminal::Termi
 }
 
 // Of a grade that stopped there.
-void print_first_loss(const Graded& all, terminal::Terminal& terminal) {
+void print_first_deduction(const Graded& all, terminal::Terminal& terminal) {
   if (all.grade.points == all.grade.of) {
     return terminal.line(fmt::format("{} of {} points", all.grade.points, all.grade.of));
   }
-  for (const ToldLoss& one : told_losses(all.grade)) {
-    if (one.loss->kind == Loss::Kind::not_run) continue;
-    terminal.paragraph(
-        fmt::format("Points are lost in {}: {}", one.result->group->id, loss_sentence(*one.loss)));
-    return narration::print_command("Replay: ", replay_command(all, *one.loss), terminal);
+  for (const ReportedDeduction& one : reported_deductions(all.grade)) {
+    if (one.deduction->kind == Deduction::Kind::not_run) continue;
+    terminal.paragraph(fmt::format("Points are lost in {}: {}", one.result->group->id,
+                                   deduction_sentence(*one.deduction)));
+    return narration::print_command("Replay: ", replay_command(all, *one.deduction), terminal);
   }
 }
 
@@ -182,7 +183,7 @@ void print_first_loss(const Graded& all, terminal::Terminal& terminal) {
 void print_graded(const Graded& all, const GradeOptions& options,
                   const starter_kits::BuiltProgram& program, terminal::Terminal& terminal) {
   if (program.complaint) return starter_kits::print_complaint(program, terminal);
-  if (options.first_loss) return print_first_loss(all, terminal);
+  if (options.first_deduction) return print_first_deduction(all, terminal);
   print_grade(all, options, terminal);
 }
 

@@ -19,61 +19,66 @@ namespace dsys::narration {
 namespace {
 
 // Of several that broke, which one the smaller run still breaks.
-std::string told_shrunk(const problem::Problem& problem, const Breakdown& breakdown) {
-  std::string sentence = shrunk_sentence(problem, *breakdown.shrunk);
-  const bool is_clear = breakdown.failure || breakdown.broken.size() == 1;
+std::string told_shrunk(const problem::Problem& problem, const FailureSummary& failure_summary) {
+  std::string sentence = shrunk_sentence(problem, *failure_summary.shrunk);
+  const bool is_clear = failure_summary.failure || failure_summary.broken.size() == 1;
   if (is_clear) return sentence;
-  return fmt::format("{} It still breaks {}.", sentence, breakdown.shrunk->verdict()->text.id);
+  return fmt::format("{} It still breaks {}.", sentence,
+                     failure_summary.shrunk->verdict()->text.id);
 }
 
 }  // namespace
 
-Breakdown breakdown_of(const simulator::Scenario& scenario, const properties::RunOptions& run,
-                       const properties::RunResult& result) {
-  Breakdown breakdown{.scenario = &scenario,
-                      .run = run,
-                      .broken = {},
-                      .failure = result.failure,
-                      .is_storm = result.run_end.exhausted};
-  std::copy_if(result.verdicts.begin(), result.verdicts.end(), std::back_inserter(breakdown.broken),
+FailureSummary failure_summary_of(const simulator::Scenario& scenario,
+                                  const properties::RunOptions& run,
+                                  const properties::RunResult& result) {
+  FailureSummary failure_summary{.scenario = &scenario,
+                                 .run = run,
+                                 .broken = {},
+                                 .failure = result.failure,
+                                 .is_storm = result.run_end.exhausted};
+  std::copy_if(result.verdicts.begin(), result.verdicts.end(),
+               std::back_inserter(failure_summary.broken),
                [](const properties::Verdict& one) { return one.is_broken(); });
-  return breakdown;
+  return failure_summary;
 }
 
-void shrink(Breakdown& breakdown, const problem::Problem& problem,
+void shrink(FailureSummary& failure_summary, const problem::Problem& problem,
             const problem::ImplementationChoice& choice) {
-  if (!breakdown.failure && breakdown.broken.empty()) return;  // nothing but a storm
-  breakdown.shrunk =
+  if (!failure_summary.failure && failure_summary.broken.empty()) return;  // nothing but a storm
+  failure_summary.shrunk =
       shrunk_run(problem, choice,
-                 {.scenario = std::string(breakdown.scenario->name),
-                  .options = breakdown.run,
-                  .property = breakdown.failure ? "" : first_broken(breakdown.broken),
-                  .failure = breakdown.failure});
+                 {.scenario = std::string(failure_summary.scenario->name),
+                  .options = failure_summary.run,
+                  .property = failure_summary.failure ? "" : first_broken(failure_summary.broken),
+                  .failure = failure_summary.failure});
 }
 
-void print_breakdown(const problem::Problem& problem, const Breakdown& breakdown,
-                     const std::string& implementation, terminal::Terminal& terminal) {
-  if (breakdown.is_storm) print_storm(terminal);
-  if (breakdown.failure) print_failure(*breakdown.failure, terminal);
-  for (const properties::Verdict& one : breakdown.broken) print_broken(one, terminal);
-  RunSpec again{.scenario = std::string(breakdown.scenario->name),
+void print_failure_summary(const problem::Problem& problem, const FailureSummary& failure_summary,
+                           const std::string& implementation, terminal::Terminal& terminal) {
+  if (failure_summary.is_storm) print_storm(terminal);
+  if (failure_summary.failure) print_failure(*failure_summary.failure, terminal);
+  for (const properties::Verdict& one : failure_summary.broken) print_broken(one, terminal);
+  RunSpec again{.scenario = std::string(failure_summary.scenario->name),
                 .implementation = implementation,
-                .run = breakdown.run};
-  if (breakdown.shrunk) {
-    terminal.paragraph(told_shrunk(problem, breakdown), 9);
-    again = shrunk_demo(again.scenario, again.implementation, *breakdown.shrunk);
+                .run = failure_summary.run};
+  if (failure_summary.shrunk) {
+    terminal.paragraph(told_shrunk(problem, failure_summary), 9);
+    again = shrunk_demo(again.scenario, again.implementation, *failure_summary.shrunk);
   }
   print_command("         Run it: ",
                 fmt::format("dsys {} --trace messages", command_words(problem, again)), terminal);
 }
 
-Json breakdown_members(const problem::Problem& problem, const std::optional<Breakdown>& breakdown,
-                       const std::string& implementation) {
-  if (!breakdown) return {{"violations", Json::array()}, {"failure", nullptr}, {"shrunk", nullptr}};
-  return {{"violations", Json::array_of(breakdown->broken, verdict_json)},
-          {"failure", failure_json(breakdown->failure)},
-          {"shrunk", shrunk_json(problem, std::string(breakdown->scenario->name), implementation,
-                                 breakdown->shrunk)}};
+Json failure_summary_members(const problem::Problem& problem,
+                             const std::optional<FailureSummary>& failure_summary,
+                             const std::string& implementation) {
+  if (!failure_summary)
+    return {{"violations", Json::array()}, {"failure", nullptr}, {"shrunk", nullptr}};
+  return {{"violations", Json::array_of(failure_summary->broken, verdict_json)},
+          {"failure", failure_json(failure_summary->failure)},
+          {"shrunk", shrunk_json(problem, std::string(failure_summary->scenario->name),
+                                 implementation, failure_summary->shrunk)}};
 }
 
 std::string_view first_broken(const std::vector<properties::Verdict>& broken) {

@@ -14,7 +14,7 @@
 
 namespace dsys::narration {
 
-struct Breakdown {
+struct FailureSummary {
   const simulator::Scenario* scenario = nullptr;
   properties::RunOptions run;
   std::vector<properties::Verdict> broken;
@@ -24,22 +24,24 @@ struct Breakdown {
 };
 
 // Of a run that is not fine.
-Breakdown breakdown_of(const simulator::Scenario& scenario, const properties::RunOptions& run,
-                       const properties::RunResult& result);
+FailureSummary failure_summary_of(const simulator::Scenario& scenario,
+                                  const properties::RunOptions& run,
+                                  const properties::RunResult& result);
 
 // The ID of the property that was violated first. A violation at the end of the run counts as last.
 std::string_view first_broken(const std::vector<properties::Verdict>& broken);
 
 // Looks for a smaller run that breaks what broke first.
-void shrink(Breakdown& breakdown, const problem::Problem& problem,
+void shrink(FailureSummary& failure_summary, const problem::Problem& problem,
             const problem::ImplementationChoice& choice);
 
 // What broke, and the command that shows it.
-void print_breakdown(const problem::Problem& problem, const Breakdown& breakdown,
-                     const std::string& implementation, terminal::Terminal& terminal);
+void print_failure_summary(const problem::Problem& problem, const FailureSummary& failure_summary,
+                           const std::string& implementation, terminal::Terminal& terminal);
 
 // An object with "violations", "failure", and "shrunk", which are empty or null if the run passed.
-Json breakdown_members(const problem::Problem& problem, const std::optional<Breakdown>& breakdown,
-                       const std::string& implementation);
+Json failure_summary_members(const problem::Problem& problem,
+                             const std::optional<FailureSummary>& failure_summary,
+                             const std::string& implementation);
 
 }  // namespace dsys::narration

@@ -42,44 +42,45 @@ class Trying {
 
   EveryFault all() {
     properties::RunOptions first = options_.run;
-    first.finds_places = true;
+    first.finds_injection_points = true;
     const properties::RunResult whole = problem_.run(request_of(first)).result;
-    first.finds_places = false;
-    tried_.places = whole.places.size();
+    first.finds_injection_points = false;
+    tried_.injection_points = whole.injection_points.size();
     note(0, first, whole);
-    const std::vector<fault_injection::Misfortune> misfortunes = fault_injection::misfortunes(
-        whole.places, fault_injection::all_mishaps(), problem_.patience);
-    std::vector<std::string> final_states(misfortunes.size());
+    const std::vector<fault_injection::InjectedFault> injected_faults =
+        fault_injection::injected_faults(whole.injection_points, fault_injection::all_fault_types(),
+                                         problem_.fault_durations);
+    std::vector<std::string> final_states(injected_faults.size());
     std::size_t done = 0;
-    parallel_for(0, misfortunes.size(), options_.jobs, [&](std::size_t i) {
+    parallel_for(0, injected_faults.size(), options_.jobs, [&](std::size_t i) {
       properties::RunOptions again = first;
-      again.faults.insert(again.faults.end(), misfortunes[i].faults.begin(),
-                          misfortunes[i].faults.end());
+      again.faults.insert(again.faults.end(), injected_faults[i].faults.begin(),
+                          injected_faults[i].faults.end());
       problem::RunRequest request = request_of(again);
-      request.measures =
-          misfortunes[i].mishap == fault_injection::Mishap::power_loss;  // its end is told
+      request.measures = injected_faults[i].fault_type ==
+                         fault_injection::FaultType::power_loss;  // its end is told
       const problem::Recording recording = problem_.run(request);
       const properties::RunResult& result = recording.result;
       const std::scoped_lock lock(mutex_);
       const bool is_broken = !recording.final_state.empty() && !result.is_fine();
       final_states[i] = is_broken ? "something is violated" : recording.final_state;
       note(i + 1, again, result);
-      tried_.broken_by[misfortunes[i].mishap] += result.is_fine() ? 0 : 1;
-      if (options_.progress) options_.progress(++done, misfortunes.size());
+      tried_.broken_by[injected_faults[i].fault_type] += result.is_fine() ? 0 : 1;
+      if (options_.progress) options_.progress(++done, injected_faults.size());
       return true;
     });
-    for (std::size_t i = 0; i < misfortunes.size(); ++i) {
-      if (!final_states[i].empty()) note_end(misfortunes[i].moment, final_states[i]);
+    for (std::size_t i = 0; i < injected_faults.size(); ++i) {
+      if (!final_states[i].empty()) note_end(injected_faults[i].event_text, final_states[i]);
     }
     if (tried_.first) shrink(*tried_.first, problem_, choice_);
     return std::move(tried_);
   }
 
  private:
-  void note_end(const std::string& moment, const std::string& end) {
+  void note_end(const std::string& event_text, const std::string& end) {
     auto row = std::find_if(tried_.moments.begin(), tried_.moments.end(),
-                            [&](const CrashPoint& one) { return one.after == moment; });
-    if (row == tried_.moments.end()) row = tried_.moments.insert(row, {moment, {}});
+                            [&](const CrashPoint& one) { return one.after == event_text; });
+    if (row == tried_.moments.end()) row = tried_.moments.insert(row, {event_text, {}});
     const bool is_new = std::find(row->ends.begin(), row->ends.end(), end) == row->ends.end();
     if (is_new) row->ends.push_back(end);
   }
@@ -101,7 +102,7 @@ class Trying {
     const std::pair when{event_of_break(result), number};
     if (tried_.first && earliest_ < when) return;
     earliest_ = when;
-    tried_.first = breakdown_of(scenario_, run_options, result);
+    tried_.first = failure_summary_of(scenario_, run_options, result);
   }
 
   const problem::Problem& problem_;
@@ -114,11 +115,11 @@ class Trying {
 };
 
 // "3 lost, 5 power loss"
-std::string breaking_mishaps(const EveryFault& tried) {
+std::string breaking_fault_types(const EveryFault& tried) {
   std::string text;
-  for (const auto& [mishap, runs] : tried.broken_by) {
+  for (const auto& [fault_type, runs] : tried.broken_by) {
     if (runs == 0) continue;
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", runs, to_string(mishap));
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", runs, to_string(fault_type));
   }
   return text.empty() ? "without a fault of ours" : text;
 }
@@ -149,32 +150,32 @@ void print_every_fault(const problem::Problem& problem, const EveryFault& tried,
   terminal.line(fmt::format("  {} {:<9} {:<17} {:>5} places {:>6} runs {:>10} events",
                             terminal.styled(fine ? terminal::Style::good : terminal::Style::bad,
                                             fine ? "holds " : "BROKEN"),
-                            tried.scenario->id, tried.scenario->name, tried.places, tried.runs,
-                            tried.events));
+                            tried.scenario->id, tried.scenario->name, tried.injection_points,
+                            tried.runs, tried.events));
   if (fine) return;
   terminal.paragraph(fmt::format("in {} of {} runs ({}); the one that shows it first:",
-                                 tried.broken_runs, tried.runs, breaking_mishaps(tried)),
+                                 tried.broken_runs, tried.runs, breaking_fault_types(tried)),
                      9);
-  print_breakdown(problem, *tried.first, implementation, terminal);
+  print_failure_summary(problem, *tried.first, implementation, terminal);
 }
 
 Json every_fault_json(const problem::Problem& problem, const EveryFault& tried,
                       const std::string& implementation) {
   Json broken_by = Json::object();
-  for (const auto& [mishap, runs] : tried.broken_by) broken_by[to_string(mishap)] = runs;
+  for (const auto& [fault_type, runs] : tried.broken_by) broken_by[to_string(fault_type)] = runs;
   const auto crash_point_json = [](const CrashPoint& one) {
     return Json{{"after", one.after}, {"ends", one.ends}};
   };
   Json json = {{"name", tried.scenario->name},
                {"id", tried.scenario->id},
-               {"places", tried.places},
+               {"places", tried.injection_points},
                {"runs", tried.runs},
                {"events", tried.events},
                {"broken_runs", tried.broken_runs},
                {"broken_by", broken_by},
                {"moments", Json::array_of(tried.moments, crash_point_json)},
                {"faults", tried.first ? Json(tried.first->run.faults) : Json()}};
-  json.update(breakdown_members(problem, tried.first, implementation));
+  json.update(failure_summary_members(problem, tried.first, implementation));
   return json;
 }
 

@@ -26,12 +26,12 @@ struct CrashPoint {
 
 struct EveryFault {
   const simulator::Scenario* scenario = nullptr;
-  std::size_t places = 0;  // where a fault could matter
-  std::uint64_t runs = 0;  // the first one, without a fault of ours, included
+  std::size_t injection_points = 0;  // where a fault could matter
+  std::uint64_t runs = 0;            // the first one, without a fault of ours, included
   std::uint64_t events = 0;
   std::uint64_t broken_runs = 0;
-  std::map<fault_injection::Mishap, std::uint64_t> broken_by;  // of those with a fault of ours
-  std::optional<Breakdown> first;                              // the one that breaks earliest
+  std::map<fault_injection::FaultType, std::uint64_t> broken_by;  // of those with a fault of ours
+  std::optional<FailureSummary> first;                            // the one that breaks earliest
   std::vector<CrashPoint> moments;  // in their order, if the problem can tell
 };
 

@@ -39,60 +39,61 @@ std::size_t faults_in(const std::vector<std::string>& steps) {
                     [](const std::string& step) { return simulator::is_fault(step); }));
 }
 
-RunSize size_of(const fault_injection::Staging& staging, const properties::RunResult& result) {
+RunSize size_of(const fault_injection::RunInputs& inputs, const properties::RunResult& result) {
   return {.events = result.events,
-          .nodes = staging.nodes,
-          .others = result.others.size() - staging.absent.size(),
-          .faults = faults_in(staging.script) + faults_in(staging.faults)};
+          .nodes = inputs.nodes,
+          .others = result.others.size() - inputs.absent.size(),
+          .faults = faults_in(inputs.script) + faults_in(inputs.faults)};
 }
 
 // Runs a scenario as it is staged, and says whether it breaks the same.
 class Stage {
  public:
   Stage(const problem::Problem& problem, const problem::ImplementationChoice& choice,
-        const Breakage& breakage)
-      : problem_(problem), choice_(choice), breakage_(breakage) {}
+        const FailingRun& failing_run)
+      : problem_(problem), choice_(choice), failing_run_(failing_run) {}
 
   std::optional<ShrunkRun> shrunk() {
-    const properties::RunResult whole = run(choice_, breakage_.options);
+    const properties::RunResult whole = run(choice_, failing_run_.options);
     if (!breaks_the_same(whole)) return std::nullopt;
     // In a run that asks too much of the reference it is no measure.
     const bool is_reference = choice_.flaw == nullptr && choice_.program == nullptr;
     asks_reference_ =
-        !breakage_.failure && !is_reference && !breaks_the_same(run({}, breakage_.options));
-    const fault_injection::Staging start = staging_of(whole);
+        !failing_run_.failure && !is_reference && !breaks_the_same(run({}, failing_run_.options));
+    const fault_injection::RunInputs start = inputs_of(whole);
     const auto smallest = fault_injection::shrink(task_of(start, whole.others));
     if (!smallest) return std::nullopt;
-    ShrunkRun shrunk{.options = options_of(smallest->staging),
+    ShrunkRun shrunk{.options = options_of(smallest->inputs),
                      .result = {},
                      .before = size_of(start, whole),
                      .after = {},
                      .runs = smallest->runs};
     shrunk.result = run(choice_, shrunk.options);
-    shrunk.after = size_of(smallest->staging, shrunk.result);
+    shrunk.after = size_of(smallest->inputs, shrunk.result);
     if (!breaks_the_same(shrunk.result)) return std::nullopt;
     return shrunk;
   }
 
  private:
   const simulator::Scenario& scenario() const {
-    return *find_scenario(problem_, breakage_.scenario);
+    return *find_scenario(problem_, failing_run_.scenario);
   }
 
   properties::RunResult run(const problem::ImplementationChoice& choice,
                             const properties::RunOptions& options) const {
-    problem::RunRequest request{.scenario = breakage_.scenario, .options = options};
-    if (!breakage_.property.empty()) request.properties = {breakage_.property};
+    problem::RunRequest request{.scenario = failing_run_.scenario, .options = options};
+    if (!failing_run_.property.empty()) request.properties = {failing_run_.property};
     choice.play_in(request);
     return problem_.run(request).result;
   }
   bool breaks_the_same(const properties::RunResult& result) const {
-    if (breakage_.failure) return result.failure && result.failure->what == breakage_.failure->what;
+    if (failing_run_.failure)
+      return result.failure && result.failure->what == failing_run_.failure->what;
     return broken_verdict(result) != nullptr;
   }
 
-  fault_injection::Staging staging_of(const properties::RunResult& whole) const {
-    const properties::RunOptions& options = breakage_.options;
+  fault_injection::RunInputs inputs_of(const properties::RunResult& whole) const {
+    const properties::RunOptions& options = failing_run_.options;
     return {.nodes = options.nodes.value_or(scenario().nodes),
             .absent = options.absent,
             .script = whole.script,
@@ -100,30 +101,30 @@ class Stage {
             .length = options.length.value_or(scenario().length)};
   }
   // What is as the scenario has it is not said.
-  properties::RunOptions options_of(const fault_injection::Staging& staging) const {
-    properties::RunOptions options = breakage_.options;
-    if (options.nodes || staging.nodes != scenario().nodes) options.nodes = staging.nodes;
-    if (options.length || staging.length != scenario().length) options.length = staging.length;
+  properties::RunOptions options_of(const fault_injection::RunInputs& inputs) const {
+    properties::RunOptions options = failing_run_.options;
+    if (options.nodes || inputs.nodes != scenario().nodes) options.nodes = inputs.nodes;
+    if (options.length || inputs.length != scenario().length) options.length = inputs.length;
     const std::vector<std::string> own(scenario().script.begin(), scenario().script.end());
-    if (options.script || staging.script != own) options.script = staging.script;
-    options.faults = staging.faults;
-    options.absent = staging.absent;
+    if (options.script || inputs.script != own) options.script = inputs.script;
+    options.faults = inputs.faults;
+    options.absent = inputs.absent;
     return options;
   }
 
-  fault_injection::ShrinkTask task_of(const fault_injection::Staging& start,
+  fault_injection::ShrinkTask task_of(const fault_injection::RunInputs& start,
                                       const std::vector<std::string>& others) {
     const bool is_program = choice_.program != nullptr;
     return {.start = start,
             .nodes_min = scenario().nodes_min,
             .others = others,
-            .runs_max = is_program ? breakage_.runs_max : runs_max,
+            .runs_max = is_program ? failing_run_.runs_max : runs_max,
             .events_max = is_program ? events_of_program_max : events_max,
-            .run = [this](const fault_injection::Staging& staging) { return trial(staging); }};
+            .run = [this](const fault_injection::RunInputs& inputs) { return trial(inputs); }};
   }
-  fault_injection::Trial trial(const fault_injection::Staging& staging) {
+  fault_injection::Trial trial(const fault_injection::RunInputs& inputs) {
     if (gave_no_answer_) return {};
-    properties::RunOptions options = options_of(staging);
+    properties::RunOptions options = options_of(inputs);
     options.stop_when_broken = true;
     try {
       const properties::RunResult result = run(choice_, options);
@@ -133,7 +134,7 @@ class Stage {
           .breaks = breaks_the_same(result), .events = result.events, .end = {}};
       if (!trial.breaks) return trial;
       const properties::Verdict* const verdict = broken_verdict(result);
-      if (breakage_.failure) trial.end = result.failure->time;
+      if (failing_run_.failure) trial.end = result.failure->time;
       if (verdict != nullptr && verdict->event != 0) trial.end = verdict->time;
       if (asks_reference_) trial.breaks = !breaks_the_same(run({}, options));
       return trial;
@@ -144,7 +145,7 @@ class Stage {
 
   const problem::Problem& problem_;
   const problem::ImplementationChoice& choice_;
-  const Breakage& breakage_;
+  const FailingRun& failing_run_;
   bool asks_reference_ = false;
   bool gave_no_answer_ = false;  // the program, in some run
 };
@@ -174,10 +175,10 @@ const properties::Verdict* ShrunkRun::verdict() const {
 
 std::optional<ShrunkRun> shrunk_run(const problem::Problem& problem,
                                     const problem::ImplementationChoice& choice,
-                                    const Breakage& breakage) {
+                                    const FailingRun& failing_run) {
   // A program that does not answer costs ten seconds in each run.
-  if (breakage.failure && breakage.failure->out_of_time) return std::nullopt;
-  return Stage(problem, choice, breakage).shrunk();
+  if (failing_run.failure && failing_run.failure->out_of_time) return std::nullopt;
+  return Stage(problem, choice, failing_run).shrunk();
 }
 
 // Clients, where those are not the nodes under test.

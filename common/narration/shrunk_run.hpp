@@ -20,7 +20,7 @@ namespace dsys::narration {
 constexpr std::uint64_t runs_of_program_max = 40;
 
 // A run, and what it broke: a property, or the program that played a node.
-struct Breakage {
+struct FailingRun {
   std::string scenario;
   properties::RunOptions options;
   std::string_view property;                        // by its id; empty: the program failed ...
@@ -50,7 +50,7 @@ struct ShrunkRun {
 // What the reference breaks in a smaller run as well is no smaller run: it asks too much.
 std::optional<ShrunkRun> shrunk_run(const problem::Problem& problem,
                                     const problem::ImplementationChoice& choice,
-                                    const Breakage& breakage);
+                                    const FailingRun& failing_run);
 
 // "Shrunk from 1335 events, 5 nodes and 6 faults to 108 events, 3 nodes and 2 faults.", or that
 // nothing can be left out.

@@ -36,7 +36,7 @@ Moment moment_written(std::string_view text, const ProtocolTypes& protocol) {
 }
 
 // "SCENARIO seed=2 breaks=CA-S1"
-void take_staging(const problem::Problem& problem, std::string_view rest, Plot& plot) {
+void take_inputs(const problem::Problem& problem, std::string_view rest, Plot& plot) {
   plot.scenario = take_until(rest, ' ');
   for (std::string_view value : pieces_between(rest, ' ')) {
     const std::string_view name = take_until(value, '=');
@@ -68,7 +68,7 @@ void take_plot_line(const problem::Problem& problem, const Statement& line, Plot
     plot.*sentence = line.rest;
     return;
   }
-  if (line.word == "in") return take_staging(problem, line.rest, plot);
+  if (line.word == "in") return take_inputs(problem, line.rest, plot);
   if (line.word == "show") return add_patterns(line.rest, protocol, plot.shown);
   if (line.word == "hide") return add_patterns(line.rest, protocol, plot.hidden);
   if (line.word == "about") {

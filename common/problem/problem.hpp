@@ -130,7 +130,7 @@ struct Problem {
   std::string_view default_scenario;
   std::string_view role;      // what a learner's program plays: "server"
   std::string_view engine{};  // the real system that it runs on, too: "etcd"; empty: none
-  fault_injection::Patience patience;
+  fault_injection::FaultDurations fault_durations;
   std::string_view alternatives_flag{};  // that names an alternative: --protocol
   // What such a program exchanges with the world: node_protocol::types_of_protocol without the
   // types that only others use. Not given, it is the whole protocol.

@@ -13,17 +13,17 @@
 namespace dsys::problem {
 
 constexpr std::uint64_t seeds_of_grading = 5;  // a scenario runs with seeds 1 through this
-constexpr std::size_t runs_of_mishap = 60;
+constexpr std::size_t runs_of_fault_type = 60;
 
 // A scenario that is run once as it is, and again with each of these faults at each moment.
-struct Drill {
+struct FaultSweep {
   std::string_view scenario;
-  std::vector<fault_injection::Mishap> mishaps = fault_injection::all_mishaps();
-  Duration time{};                    // that a fault lasts; 0: longer than anybody waits
-  std::size_t most = runs_of_mishap;  // runs with each
-  std::size_t pairs = 0;              // runs with two of them
+  std::vector<fault_injection::FaultType> fault_types = fault_injection::all_fault_types();
+  Duration time{};                        // that a fault lasts; 0: longer than anybody waits
+  std::size_t most = runs_of_fault_type;  // runs with each
+  std::size_t pairs = 0;                  // runs with two of them
 
-  bool operator==(const Drill&) const = default;
+  bool operator==(const FaultSweep&) const = default;
 };
 
 struct Check {
@@ -35,7 +35,7 @@ struct Check {
   // Each must be seen in every scenario, in some run: whoever does nothing earns nothing. In drills
   // only if there are no scenarios.
   std::vector<std::string_view> witnesses;
-  std::vector<Drill> drills{};
+  std::vector<FaultSweep> sweeps{};
   // Explorations that are searched, for programs that can be put back into a state.
   std::vector<std::string_view> searches{};
 };

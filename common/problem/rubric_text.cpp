@@ -15,12 +15,12 @@
 namespace dsys::problem {
 namespace {
 
-using fault_injection::Mishap;
+using fault_injection::FaultType;
 
 class RubricReader {
  public:
   explicit RubricReader(const Problem& problem) : problem_(problem) {
-    for (const Mishap one : fault_injection::all_mishaps())
+    for (const FaultType one : fault_injection::all_fault_types())
       faults_.push_back({to_string(one), {one}});
   }
 
@@ -32,7 +32,7 @@ class RubricReader {
  private:
   struct Faults {
     std::string_view name;
-    std::vector<Mishap> mishaps;
+    std::vector<FaultType> fault_types;
   };
 
   void take(std::string_view word, std::string_view rest) {
@@ -43,7 +43,7 @@ class RubricReader {
     } else if (word == "points") {
       group().checks.push_back(check_written(rest));
     } else if (word == "drill") {
-      add_drills(rest, last(group().checks, "points"));
+      add_sweeps(rest, last(group().checks, "points"));
     } else if (word == "search") {
       auto& searches = last(group().checks, "points").searches;
       while (!rest.empty()) searches.push_back(exploration(take_until(rest, ' ')));
@@ -86,30 +86,30 @@ class RubricReader {
   }
 
   // "two-writers two-carts for=105ms most=20 pairs=40: messages, power loss"
-  void add_drills(std::string_view rest, Check& into) const {
+  void add_sweeps(std::string_view rest, Check& into) const {
     const std::vector<std::string_view> words = pieces_between(take_until(rest, ':'), ' ');
-    Drill drill{.mishaps = mishaps_of(rest)};
+    FaultSweep sweep{.fault_types = fault_types_of(rest)};
     std::vector<std::string_view> names;
     for (std::string_view value : words) {
       const std::string_view name = take_until(value, '=');
       if (value.empty()) {
         names.push_back(scenario(name));
       } else if (name == "for") {
-        drill.time = Notation(value).next<Duration>(name);
+        sweep.time = Notation(value).next<Duration>(name);
       } else if (name == "most" || name == "pairs") {
-        (name == "most" ? drill.most : drill.pairs) = parse_integer(name, value, 1, 1000);
+        (name == "most" ? sweep.most : sweep.pairs) = parse_integer(name, value, 1, 1000);
       } else {
         refuse_choice("a drill's", name, {"for", "most", "pairs"});
       }
     }
-    for (const std::string_view name : names) into.drills.emplace_back(drill).scenario = name;
+    for (const std::string_view name : names) into.sweeps.emplace_back(sweep).scenario = name;
   }
 
-  std::vector<Mishap> mishaps_of(std::string_view words) const {
-    std::vector<Mishap> all;
+  std::vector<FaultType> fault_types_of(std::string_view words) const {
+    std::vector<FaultType> all;
     do {
       const Faults& named = chosen_row("fault", take_until(words, ','), faults_, &Faults::name);
-      all.insert(all.end(), named.mishaps.begin(), named.mishaps.end());
+      all.insert(all.end(), named.fault_types.begin(), named.fault_types.end());
     } while (!words.empty());
     return all;
   }
@@ -134,9 +134,10 @@ class RubricReader {
   Rubric rubric_;
   std::vector<Faults> faults_{
       {"none", {}},
-      {"all", fault_injection::all_mishaps()},
-      {"messages", {Mishap::lost, Mishap::repeated, Mishap::late}},
-      {"servers", {Mishap::crash, Mishap::power_loss, Mishap::blackout, Mishap::pause}}};
+      {"all", fault_injection::all_fault_types()},
+      {"messages", {FaultType::lost, FaultType::repeated, FaultType::late}},
+      {"servers",
+       {FaultType::crash, FaultType::power_loss, FaultType::blackout, FaultType::pause}}};
 };
 
 }  // namespace

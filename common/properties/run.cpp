@@ -228,8 +228,8 @@ RunResult run(const ProtocolTypes& protocol, const simulator::Scenario& scenario
   for (Observer* const one : extra_observers) world.observe(*one);
   if (!properties.empty()) world.observe(run_checker);
   if (options.stop_when_broken) world.observe(stopper);
-  fault_injection::PlaceFinder finder(scripted_among(participants));
-  if (options.finds_places) world.observe(finder);
+  fault_injection::InjectionPointFinder finder(scripted_among(participants));
+  if (options.finds_injection_points) world.observe(finder);
 
   result.failure = drive(world, length, options.driver);
   result.run_end = {.time = world.now(), .exhausted = world.exhausted()};
@@ -241,7 +241,7 @@ RunResult run(const ProtocolTypes& protocol, const simulator::Scenario& scenario
   result.steps_taken = world.steps_taken(0);
   result.counts = world.counts();
   result.drawn_faults = desk.drawn();
-  result.places = finder.take();
+  result.injection_points = finder.take();
   return result;
 }
 

@@ -42,7 +42,7 @@ struct RunOptions {
   std::optional<std::vector<std::string>> script{};     // instead of the scenario's; may be empty
   std::vector<std::string> absent{};                    // who take no part
   bool stop_when_broken = false;                        // end at the first violation
-  bool finds_places = false;                            // where a fault could matter
+  bool finds_injection_points = false;                  // where a fault could matter
   std::function<void(const RunStart&)> on_run_start{};  // called once all of this is found right
   RunDriver* driver = nullptr;
 };
@@ -77,7 +77,7 @@ struct RunResult {
   bool has_nodes_under_test = false;
   // Who is not under test, the absent ones too: clients, or what the problem gives.
   std::vector<std::string> others{};
-  std::vector<fault_injection::Place> places{};  // if they were asked for
+  std::vector<fault_injection::InjectionPoint> injection_points{};  // if they were asked for
 
   bool any_broken() const {
     return std::any_of(verdicts.begin(), verdicts.end(),

@@ -27,19 +27,19 @@
 namespace dsys {
 namespace {
 
+using grading::Deduction;
 using grading::Grade;
 using grading::GroupResult;
-using grading::Loss;
 
 // --- Grading ---
 
 Grade grade_of(const problem::Problem& problem, const properties::Flaw* flaw) {
   const problem::ImplementationChoice choice{.flaw = flaw};
-  return grading::grade(
-      problem.rubric,
-      {.jobs = 2, .patience = problem.patience, .run = [&](const grading::GradedRun& run) {
-         return grading::outcome_of(problem, choice, run);
-       }});
+  return grading::grade(problem.rubric, {.jobs = 2,
+                                         .fault_durations = problem.fault_durations,
+                                         .run = [&](const grading::GradedRun& run) {
+                                           return grading::outcome_of(problem, choice, run);
+                                         }});
 }
 
 // Who loses in which group: a group, and the names of flaws. From the file that says it; the group
@@ -85,7 +85,7 @@ const std::vector<Row>& matrix_of(const problem::Problem& problem) {
 
 bool loses_in(const Grade& grade, std::string_view group) {
   return std::any_of(grade.groups.begin(), grade.groups.end(), [&](const GroupResult& one) {
-    return one.group->id == group && !one.losses.empty();
+    return one.group->id == group && !one.deductions.empty();
   });
 }
 
@@ -110,8 +110,8 @@ void check_stories(const problem::Problem& problem) {
   for (const Row& row : matrix_of(problem)) {
     std::set<std::string_view> told;
     for (const GroupResult& group : row.grade.groups) {
-      for (const Loss& loss : group.losses) {
-        if (loss.kind == Loss::Kind::broken) told.insert(loss.verdict.text.id);
+      for (const Deduction& deduction : group.deductions) {
+        if (deduction.kind == Deduction::Kind::broken) told.insert(deduction.verdict.text.id);
       }
     }
     CAPTURE(std::string(row.flaw.id));

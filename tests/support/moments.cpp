@@ -90,9 +90,9 @@ struct Told {
 // Watches one run.
 class MomentWatch final : public Observer {
  public:
-  MomentWatch(const simulator::Cast& cast, const fault_injection::Patience& patience,
+  MomentWatch(const simulator::Cast& cast, const fault_injection::FaultDurations& fault_durations,
               const Told& told, Met& met)
-      : patience_(patience), told_(told), met_(met) {
+      : fault_durations_(fault_durations), told_(told), met_(met) {
     for (const simulator::Participant& one : cast) {
       if (is_under_test(one.id) && !one.is_scripted) lives_[one.id];
     }
@@ -136,7 +136,8 @@ class MomentWatch final : public Observer {
     if (event.kind != EventKind::deliver) return;
     Flight& flight = flights_.at({event.peer, event.node, event.message});
     if (flight.arrived) {
-      met.insert(event.time - *flight.arrived <= patience_.short_time ? "doubled" : "repeated");
+      met.insert(event.time - *flight.arrived <= fault_durations_.short_time ? "doubled"
+                                                                             : "repeated");
       return;
     }
     flight.arrived = event.time;
@@ -144,7 +145,7 @@ class MomentWatch final : public Observer {
     if (flight.event < latest) met.insert("overtaken");
     latest = std::max(latest, flight.event);
     const Duration flown = event.time - flight.sent;
-    if (flown >= patience_.long_time) met.insert("late");
+    if (flown >= fault_durations_.long_time) met.insert("late");
     if (!lives_.contains(event.node)) return;
     for (const auto& [timer, times] : lives_[event.node].rung) {
       const bool is_outlasted = times.second >= flight.sent && flown >= times.second - times.first;
@@ -195,7 +196,7 @@ class MomentWatch final : public Observer {
     }
   }
 
-  const fault_injection::Patience& patience_;
+  const fault_injection::FaultDurations& fault_durations_;
   const Told& told_;
   Met& met_;
   std::map<NodeId, Life> lives_;  // of those that a learner's program would play
@@ -211,14 +212,14 @@ Met met_in_grade(const problem::Problem& problem, const Told& told) {
   const auto watched = [&](const grading::GradedRun& run) -> grading::Outcome {
     if (run.kind == grading::RunKind::search) return {};
     const simulator::Scenario& scenario = scenario_named(problem, run.scenario);
-    MomentWatch watch(scenario.cast(problem.reference, scenario.nodes), problem.patience, told,
-                      met);
+    MomentWatch watch(scenario.cast(problem.reference, scenario.nodes), problem.fault_durations,
+                      told, met);
     return {problem.run(scenario, problem.reference,
                         problem::properties_named(problem.properties, run.properties),
                         run.options(), {&watch})};
   };
-  CHECK(grading::grade(problem.rubric, {.patience = problem.patience, .run = watched}).points ==
-        100);
+  CHECK(grading::grade(problem.rubric, {.fault_durations = problem.fault_durations, .run = watched})
+            .points == 100);
   return met;
 }
 

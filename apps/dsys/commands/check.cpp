@@ -49,7 +49,7 @@ struct Sweep {
   std::map<std::string_view, std::uint64_t> seen;  // sometimes-properties: in how many seeds
   std::map<std::string_view, std::uint64_t> not_judged{};  // the same, of runs that were too short
   std::uint64_t broken_seeds = 0;
-  std::optional<narration::Breakdown> first{};  // of the first broken seed
+  std::optional<narration::FailureSummary> first{};  // of the first broken seed
 };
 
 void add_run(Sweep& sweep, const properties::RunResult& result, const properties::RunOptions& run) {
@@ -62,7 +62,7 @@ void add_run(Sweep& sweep, const properties::RunResult& result, const properties
   if (result.is_fine()) return;
   ++sweep.broken_seeds;
   if (sweep.first && run.seed > sweep.first->run.seed) return;
-  sweep.first = narration::breakdown_of(*sweep.scenario, run, result);
+  sweep.first = narration::failure_summary_of(*sweep.scenario, run, result);
 }
 
 // The seeds are shared out among the jobs; the sums do not depend on who ran which.
@@ -125,7 +125,7 @@ void print_sweep(const problem::Problem& problem, const Sweep& sweep, const Chec
   if (fine) return;
   terminal.line(fmt::format("         in {} of {}, first in seed {}:", sweep.broken_seeds,
                             counted(options.seeds, "seed"), sweep.first->run.seed));
-  narration::print_breakdown(problem, *sweep.first, options.implementation, terminal);
+  narration::print_failure_summary(problem, *sweep.first, options.implementation, terminal);
 }
 
 Json sweep_json(const problem::Problem& problem, const Sweep& sweep, const CheckOptions& options) {
@@ -134,7 +134,7 @@ Json sweep_json(const problem::Problem& problem, const Sweep& sweep, const Check
                {"events", sweep.events},
                {"broken_seeds", sweep.broken_seeds},
                {"first_broken_seed", sweep.first ? Json(sweep.first->run.seed) : Json()}};
-  json.update(narration::breakdown_members(problem, sweep.first, options.implementation));
+  json.update(narration::failure_summary_members(problem, sweep.first, options.implementation));
   json.update({{"seen", sweep.seen}, {"not_judged", sweep.not_judged}});
   return json;
 }
@@ -220,18 +220,19 @@ void print_explored(const problem::Problem& problem, const model_checker::Explor
   }
 }
 
-visualizer::Sight sight_of_breakdown(const problem::Problem& problem,
-                                     const problem::ImplementationChoice& choice,
-                                     const narration::Breakdown& breakdown) {
-  narration::RunSpec again{.scenario = std::string(breakdown.scenario->name),
+visualizer::Sight sight_of_failure_summary(const problem::Problem& problem,
+                                           const problem::ImplementationChoice& choice,
+                                           const narration::FailureSummary& failure_summary) {
+  narration::RunSpec again{.scenario = std::string(failure_summary.scenario->name),
                            .implementation = choice.word(),
-                           .run = breakdown.run};
-  if (breakdown.shrunk)
-    again = narration::shrunk_demo(again.scenario, again.implementation, *breakdown.shrunk);
+                           .run = failure_summary.run};
+  if (failure_summary.shrunk)
+    again = narration::shrunk_demo(again.scenario, again.implementation, *failure_summary.shrunk);
   std::vector<std::string_view> judged;
-  if (!breakdown.broken.empty()) judged = {narration::first_broken(breakdown.broken)};
+  if (!failure_summary.broken.empty()) judged = {narration::first_broken(failure_summary.broken)};
   visualizer::Sight sight = visualizer::sight_of_run(problem, choice, again, judged);
-  if (breakdown.shrunk) sight.about += " " + narration::shrunk_sentence(problem, *breakdown.shrunk);
+  if (failure_summary.shrunk)
+    sight.about += " " + narration::shrunk_sentence(problem, *failure_summary.shrunk);
   return sight;
 }
 
@@ -242,7 +243,7 @@ struct Findings {
   Json explorations = Json::array();
   std::uint64_t states = 0;
   std::uint64_t transitions = 0;
-  std::vector<narration::Breakdown> breakdowns;
+  std::vector<narration::FailureSummary> breakdowns;
   std::vector<std::pair<const model_checker::Exploration*, problem::Path>> ways;
 };
 
@@ -391,8 +392,8 @@ int check_and_draw(const problem::Problem& problem, const CheckOptions& options,
       .title = fmt::format("dsys {} check: {}", problem.name, choice.text()),
       .if_empty = findings.violation ? "The program could not be searched: there is no run to show."
                                      : "Nothing was found that breaks a guarantee."};
-  for (const narration::Breakdown& one : findings.breakdowns)
-    album.sights.push_back(sight_of_breakdown(problem, choice, one));
+  for (const narration::FailureSummary& one : findings.breakdowns)
+    album.sights.push_back(sight_of_failure_summary(problem, choice, one));
   for (const auto& [search, way] : findings.ways) {
     album.sights.push_back(visualizer::sight_of_way(
         problem, choice, {.exploration = std::string(search->name)}, way.steps));

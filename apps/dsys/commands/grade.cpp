@@ -149,7 +149,7 @@ void add_grade_forms(OptionParser& parser, GradeWords& grade, grading::GradeOpti
   parser.add_flag("--hint", grade.hint, "a second hint for each loss");
   parser.add_flag("--no-hints", "no hint at all").excludes("--hint");
   parser.add_flag("--timing", options.timing, "what the runs of each scenario cost");
-  parser.add_flag("--first-loss", options.first_loss,
+  parser.add_flag("--first-loss", options.first_deduction,
                   "stop at the first lost point, with exit status 1 and no score");
   parser.add_flag("--watch", grade.watch, "grade again whenever a file of the folder changes");
   parser.add_flag("--json", reports.json, "one JSON document");
@@ -178,7 +178,7 @@ int grade_once(const problem::Problem& problem, const grading::GradeOptions& opt
   if (!reports.json)
     grading::print_graded(all, options, program, visualizer::Report(pictures, terminal).terminal());
   terminal.finish();  // whatever becomes of the files
-  if (pictures.are_wanted()) pictures.draw(grading::album_of_losses(all), terminal);
+  if (pictures.are_wanted()) pictures.draw(grading::album_of_deductions(all), terminal);
   terminal.finish();
   const int status = is_built && all.grade.passed(options.pass) ? exit_fine : exit_violation;
   if (reports.junit.empty() && reports.gradescope.empty()) return status;

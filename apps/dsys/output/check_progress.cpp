@@ -26,10 +26,10 @@ void CheckProgress::weigh(const problem::Problem& problem,
     problem::RunRequest request{.scenario = std::string(scenarios_[i]->name),
                                 .options = options.run};
     request.options.seed = options.first_seed;
-    request.options.finds_places = options.every_fault;  // each place is some runs more
+    request.options.finds_injection_points = options.every_fault;  // each place is some runs more
     choice.play_in(request);
     const properties::RunResult result = problem.run(request).result;
-    weights_[i] = static_cast<double>((1 + result.events) * (1 + result.places.size()));
+    weights_[i] = static_cast<double>((1 + result.events) * (1 + result.injection_points.size()));
   }
 }
 

@@ -22,8 +22,8 @@ constexpr std::size_t name_columns_max = 24;
 constexpr std::size_t mistakes_told_max = 5;
 
 // Null if there is none.
-Json grade_in(const Mark& mark) {
-  return mark.kind == Mark::Kind::graded ? Json::parse(mark.json) : Json();
+Json grade_in(const StudentResult& mark) {
+  return mark.kind == StudentResult::Kind::graded ? Json::parse(mark.json) : Json();
 }
 
 // --- What was lost ---
@@ -38,28 +38,28 @@ std::string telling_line(const std::string& text) {
 }
 
 // The same for the same mistake of two students: without the numbers and texts of one run.
-std::string cause_of(const Json& loss) {
-  if (!loss["verdict"].is_null()) {
-    return fmt::format("{} {}{}", loss["verdict"]["id"].as_string(),
-                       loss["verdict"]["name"].as_string(),
-                       loss["kind"] == "not_seen" ? " (never seen)" : "");
+std::string cause_of(const Json& deduction) {
+  if (!deduction["verdict"].is_null()) {
+    return fmt::format("{} {}{}", deduction["verdict"]["id"].as_string(),
+                       deduction["verdict"]["name"].as_string(),
+                       deduction["kind"] == "not_seen" ? " (never seen)" : "");
   }
-  if (loss["failure"].is_null()) return "a run never comes to rest";
-  const std::string& what = loss["failure"]["what"].as_string();
+  if (deduction["failure"].is_null()) return "a run never comes to rest";
+  const std::string& what = deduction["failure"]["what"].as_string();
   const std::string kind = what.substr(0, what.find_first_of(":;(\n"));
   const std::string cause = "the program " + kind.substr(0, kind.find_last_not_of(' ') + 1);
-  const std::string said = telling_line(loss["failure"]["last_words"].as_string());
+  const std::string said = telling_line(deduction["failure"]["last_words"].as_string());
   const std::string error = said.substr(0, said.find_first_of(": "));
   return error.size() > 5 && error.ends_with("Error") ? fmt::format("{}: {}", cause, error) : cause;
 }
 
 // Empty if nothing is lost.
-std::string first_loss_in(const Json& grade) {
+std::string first_deduction_in(const Json& grade) {
   for (const Json& group : grade["groups"]) {
-    for (const Json& loss : group["losses"]) {
-      if (loss["kind"] == "not_run") continue;
-      const Json& failure = loss["failure"];
-      std::string text = fmt::format("{}: {}", group["id"].as_string(), cause_of(loss));
+    for (const Json& deduction : group["losses"]) {
+      if (deduction["kind"] == "not_run") continue;
+      const Json& failure = deduction["failure"];
+      std::string text = fmt::format("{}: {}", group["id"].as_string(), cause_of(deduction));
       if (failure.is_null()) return text;
       const std::string& what = failure["what"].as_string();
       if (what.starts_with("does not build")) {
@@ -74,8 +74,9 @@ std::string first_loss_in(const Json& grade) {
   return {};
 }
 
-std::string first_loss_of(const Mark& mark) {
-  return mark.kind == Mark::Kind::graded ? first_loss_in(grade_in(mark)) : without_grade(mark);
+std::string first_deduction_of(const StudentResult& mark) {
+  return mark.kind == StudentResult::Kind::graded ? first_deduction_in(grade_in(mark))
+                                                  : without_grade(mark);
 }
 
 struct SharedMistake {
@@ -91,15 +92,15 @@ void add_once(std::vector<std::string>& list, const std::string& one) {
 }
 
 void add_mistakes(const std::string& student, const Json& group, std::vector<SharedMistake>& all) {
-  for (const Json& loss : group["losses"]) {
-    if (loss["kind"] == "not_run") continue;
-    const std::string cause = cause_of(loss);
+  for (const Json& deduction : group["losses"]) {
+    if (deduction["kind"] == "not_run") continue;
+    const std::string cause = cause_of(deduction);
     auto known = std::find_if(all.begin(), all.end(),
                               [&](const SharedMistake& one) { return one.cause == cause; });
     if (known == all.end()) known = all.insert(known, {.cause = cause});
-    if (!loss["verdict"].is_null()) {
-      known->property = loss["verdict"]["id"].as_string();
-      known->guarantee = loss["verdict"]["sentence"].as_string();
+    if (!deduction["verdict"].is_null()) {
+      known->property = deduction["verdict"]["id"].as_string();
+      known->guarantee = deduction["verdict"]["sentence"].as_string();
     }
     add_once(known->groups, group["id"].as_string());
     add_once(known->students, student);
@@ -174,7 +175,7 @@ void print_mistake(const GradedClass& all, const SharedMistake& mistake,
 void print_passes(const GradedClass& all, terminal::Terminal& terminal) {
   std::vector<unsigned> points;
   unsigned of = 0;
-  for (const Mark& mark : all.marks) {
+  for (const StudentResult& mark : all.marks) {
     const Json grade = grade_in(mark);
     if (grade.is_null()) continue;
     points.push_back(grade["score"].get<unsigned>());
@@ -205,18 +206,18 @@ std::string csv_text(std::string_view text) {
   return cell + '"';
 }
 
-std::string_view status_word(const Mark& mark) {
-  if (mark.kind == Mark::Kind::graded) return "graded";
-  return mark.kind == Mark::Kind::not_gradable ? "not_gradable" : "not_judged";
+std::string_view status_word(const StudentResult& mark) {
+  if (mark.kind == StudentResult::Kind::graded) return "graded";
+  return mark.kind == StudentResult::Kind::not_gradable ? "not_gradable" : "not_judged";
 }
 
-Json student_json(const Student& student, const Mark& mark) {
-  const bool is_graded = mark.kind == Mark::Kind::graded;
+Json student_json(const Student& student, const StudentResult& mark) {
+  const bool is_graded = mark.kind == StudentResult::Kind::graded;
   return {{"name", student.name},
           {"folder", printable(student.folder.string())},
           {"status", status_word(mark)},
           {"why", Json::string_or_null(printable(mark.why))},
-          {"first_loss", is_graded ? Json::string_or_null(first_loss_of(mark)) : Json()},
+          {"first_loss", is_graded ? Json::string_or_null(first_deduction_of(mark)) : Json()},
           {"grade", is_graded ? Json::raw(mark.json) : Json()}};
 }
 
@@ -229,13 +230,14 @@ Json mistake_json(const SharedMistake& mistake) {
 
 }  // namespace
 
-std::string without_grade(const Mark& mark) {
-  return fmt::format("not {}: {}", mark.kind == Mark::Kind::not_judged ? "judged" : "graded",
+std::string without_grade(const StudentResult& mark) {
+  return fmt::format("not {}: {}",
+                     mark.kind == StudentResult::Kind::not_judged ? "judged" : "graded",
                      printable_line(mark.why, 400));
 }
 
-bool has_passed(const Mark& mark) {
-  return mark.kind == Mark::Kind::graded && grade_in(mark)["passed"] == true;
+bool has_passed(const StudentResult& mark) {
+  return mark.kind == StudentResult::Kind::graded && grade_in(mark)["passed"] == true;
 }
 
 void print_class_head(const GradedClass& all, terminal::Terminal& terminal) {
@@ -250,7 +252,7 @@ void print_class_head(const GradedClass& all, terminal::Terminal& terminal) {
 }
 
 void print_student(const GradedClass& all, std::size_t student, terminal::Terminal& terminal) {
-  const Mark& mark = all.marks[student];
+  const StudentResult& mark = all.marks[student];
   const Json grade = grade_in(mark);
   const auto number = [&](const char* name) { return grade.is_null() ? "-" : grade[name].dump(); };
   std::string name = student_column(all, all.roster.students[student].name);
@@ -263,11 +265,12 @@ void print_student(const GradedClass& all, std::size_t student, terminal::Termin
                   terminal.styled(has_passed(mark) ? terminal::Style::good : terminal::Style::bad,
                                   fmt::format("{:>6}", number("score"))),
                   all.has_stages ? number("stage_reached") : "-");
-  const std::string loss = first_loss_of(mark);
-  if (loss.empty()) return terminal.line(label);
+  const std::string deduction = first_deduction_of(mark);
+  if (deduction.empty()) return terminal.line(label);
   const std::size_t room = std::max(terminal.width(), 60U) - terminal::columns_of(label) - 2;
   terminal.line(fmt::format(
-      "{}  {}", label, terminal::columns_of(loss) <= room ? loss : printable_line(loss, room - 3)));
+      "{}  {}", label,
+      terminal::columns_of(deduction) <= room ? deduction : printable_line(deduction, room - 3)));
 }
 
 void print_class_summary(const GradedClass& all, terminal::Terminal& terminal) {
@@ -309,7 +312,7 @@ Json class_json(const GradedClass& all) {
 std::string class_csv(const GradedClass& all) {
   std::vector<std::string> groups;
   std::vector<Json> grades;
-  for (const Mark& mark : all.marks) {
+  for (const StudentResult& mark : all.marks) {
     grades.push_back(grade_in(mark));
     if (grades.back().is_null()) continue;
     for (const Json& group : grades.back()["groups"]) add_once(groups, group["id"].as_string());
@@ -328,7 +331,7 @@ std::string class_csv(const GradedClass& all) {
     for (std::size_t group = 0; group < groups.size(); ++group) {
       text += (grade.is_null() ? "" : grade["groups"][group]["points"].dump()) + ',';
     }
-    text += csv_text(first_loss_of(all.marks[i])) + '\r';
+    text += csv_text(first_deduction_of(all.marks[i])) + '\r';
   }
   return text;
 }
@@ -336,8 +339,8 @@ std::string class_csv(const GradedClass& all) {
 std::string class_junit(const GradedClass& all) {
   std::string suites;
   for (std::size_t i = 0; i < all.marks.size(); ++i) {
-    const Mark& mark = all.marks[i];
-    if (mark.kind == Mark::Kind::graded) {
+    const StudentResult& mark = all.marks[i];
+    if (mark.kind == StudentResult::Kind::graded) {
       suites += mark.junit + '\n';
       continue;
     }

@@ -15,7 +15,7 @@
 
 namespace dsys::grading {
 
-struct Mark {
+struct StudentResult {
   enum class Kind : std::uint8_t {
     graded,
     not_gradable,  // what was handed in is no answer
@@ -37,12 +37,12 @@ struct GradedClass {
   bool has_stages = true;  // one group alone says nothing of them
   SandboxKind sandbox_kind = SandboxKind::none;
   Roster roster;
-  std::vector<Mark> marks{};  // of each student
+  std::vector<StudentResult> marks{};  // of each student
 };
 
 // "not graded: there is no dsys.json"
-std::string without_grade(const Mark& mark);
-bool has_passed(const Mark& mark);
+std::string without_grade(const StudentResult& mark);
+bool has_passed(const StudentResult& mark);
 
 // The head, a line for each student as soon as it is known, and what many got wrong.
 void print_class_head(const GradedClass& all, terminal::Terminal& terminal);

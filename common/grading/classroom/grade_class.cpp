@@ -59,7 +59,7 @@ struct ClassWork {
 // --- One student, in a child ---
 
 // Its kind, and its texts with a null behind each.
-std::string packed(const Mark& mark) {
+std::string packed(const StudentResult& mark) {
   std::string text(1, static_cast<char>(mark.kind));
   for (const std::string* one :
        {&mark.why, &mark.json, &mark.report, &mark.junit, &mark.gradescope}) {
@@ -68,10 +68,10 @@ std::string packed(const Mark& mark) {
   return text;
 }
 
-Mark unpacked(std::string_view text) {
-  Mark cut_off{.why = "its grade was ended from outside"};
+StudentResult unpacked(std::string_view text) {
+  StudentResult cut_off{.why = "its grade was ended from outside"};
   if (text.empty()) return cut_off;
-  Mark mark{.kind = static_cast<Mark::Kind>(text[0])};
+  StudentResult mark{.kind = static_cast<StudentResult::Kind>(text[0])};
   text.remove_prefix(1);
   for (std::string* one : {&mark.why, &mark.json, &mark.report, &mark.junit, &mark.gradescope}) {
     const std::size_t end = text.find('\0');
@@ -101,7 +101,7 @@ void check_tools_of(const starter_kits::Kit& kit) {
   }
 }
 
-Mark grade_here(const ClassWork& work, const Student& student) {
+StudentResult grade_here(const ClassWork& work, const Student& student) {
   const GradeOptions& options = work.options;
   check_tools_of(starter_kits::read_kit(options.directory));
   const starter_kits::BuiltProgram program =
@@ -109,7 +109,7 @@ Mark grade_here(const ClassWork& work, const Student& student) {
   Graded all = graded_program(work.problem, options, program);
   const files::path below = student.kit.lexically_relative(student.folder);
   all.students_kit = below == "." ? "." : ("." / below).string();
-  Mark mark{.kind = Mark::Kind::graded, .json = grade_json(all).dump()};
+  StudentResult mark{.kind = StudentResult::Kind::graded, .json = grade_json(all).dump()};
   if (!work.of_class.reports.empty()) {
     mark.report = terminal::printed(
         [&](terminal::Terminal& into) { print_graded(all, options, program, into); });
@@ -121,13 +121,13 @@ Mark grade_here(const ClassWork& work, const Student& student) {
   return mark;
 }
 
-Mark grade_student(const ClassWork& work, const Student& student, const Sandbox& sandbox) {
+StudentResult grade_student(const ClassWork& work, const Student& student, const Sandbox& sandbox) {
   try {
     enter_sandbox(sandbox, [&] { copy_kit(student.kit, sandbox.folder / "kit"); });
     files::current_path(sandbox.folder / "kit");
     return grade_here(work, student);
   } catch (const UsageError& error) {
-    return {.kind = Mark::Kind::not_gradable, .why = error.what()};
+    return {.kind = StudentResult::Kind::not_gradable, .why = error.what()};
   } catch (const std::exception& error) {
     return {.why = error.what()};
   }
@@ -173,8 +173,9 @@ class ClassRun {
     const std::vector<Student>& students = all.roster.students;
     for (const Student& one : students) {
       is_done_.push_back(!one.complaint.empty());
-      all.marks.push_back(is_done_.back() ? Mark{Mark::Kind::not_gradable, one.complaint}
-                                          : Mark{.why = "the grading was interrupted"});
+      all.marks.push_back(is_done_.back()
+                              ? StudentResult{StudentResult::Kind::not_gradable, one.complaint}
+                              : StudentResult{.why = "the grading was interrupted"});
     }
     seats_.resize(std::min<std::size_t>(work_.options.jobs, students.size()));
     work_.options.jobs /= static_cast<unsigned>(seats_.size());
@@ -208,7 +209,7 @@ class ClassRun {
     }
     WorkerProcess::wait_for_output(children, between_looks);
     for (std::unique_ptr<Sitting>& sitting : seats_) {
-      std::optional<Mark> mark = sitting ? mark_of(*sitting) : std::nullopt;
+      std::optional<StudentResult> mark = sitting ? mark_of(*sitting) : std::nullopt;
       if (!mark) continue;
       all_.marks[sitting->student] = *std::move(mark);
       is_done_[sitting->student] = true;
@@ -227,19 +228,20 @@ class ClassRun {
                           .worker_index = seat,
                           .worker_count = static_cast<unsigned>(seats_.size())};
     sitting->child.emplace(terminal::complain, [&](const WorkerProcess::Send& send) {
-      const Mark mark = grade_student(work_, all_.roster.students[sitting->student], sandbox);
+      const StudentResult mark =
+          grade_student(work_, all_.roster.students[sitting->student], sandbox);
       send(without_folder(packed(mark), sandbox.folder / "kit"));
     });
     seats_[seat] = std::move(sitting);
   }
 
   // Nothing while it may go on.
-  std::optional<Mark> mark_of(Sitting& sitting) const {
+  std::optional<StudentResult> mark_of(Sitting& sitting) const {
     if (sitting.child->has_ended()) return unpacked(sitting.child->output());
     const auto now = std::chrono::steady_clock::now();
     const Duration limit = work_.of_class.time_limit;
     if (now - sitting.begin > limit) {
-      return Mark{.why = fmt::format("it took more than {} s (--time-limit)", limit / 1s)};
+      return StudentResult{.why = fmt::format("it took more than {} s (--time-limit)", limit / 1s)};
     }
     if (now - sitting.looked_at < 1s) return std::nullopt;
     sitting.looked_at = now;
@@ -247,8 +249,9 @@ class ClassRun {
     const std::uint64_t memory_max = memory_of_student * work_.options.jobs;
     const ProcessTree::Usage use = ProcessTree(sitting.child->pid(), processes_max).usage();
     if (use.processes <= processes_max && use.memory <= memory_max) return std::nullopt;
-    return Mark{.why = fmt::format("its nodes together had more than {} processes or {} MB",
-                                   processes_max, memory_max / 1'000'000)};
+    return StudentResult{.why =
+                             fmt::format("its nodes together had more than {} processes or {} MB",
+                                         processes_max, memory_max / 1'000'000)};
   }
 
   ClassWork work_;
@@ -312,8 +315,8 @@ std::set<files::path> prepare_files(const ClassWork& work, const Roster& roster)
 }
 
 // Who is not judged has no score, not even 0: so Gradescope is told none, nor an earlier one.
-void write_files_of(const ClassWork& work, const Student& student, const Mark& mark) {
-  const bool is_graded = mark.kind == Mark::Kind::graded;
+void write_files_of(const ClassWork& work, const Student& student, const StudentResult& mark) {
+  const bool is_graded = mark.kind == StudentResult::Kind::graded;
   const std::string name = printable_line(student.name, 200);
   if (!work.of_class.reports.empty()) {
     terminal::write_report(
@@ -324,7 +327,7 @@ void write_files_of(const ClassWork& work, const Student& student, const Mark& m
   if (gradescope.empty()) return;
   const std::string file =
       is_results_file(gradescope) ? gradescope : fmt::format("{}/{}.json", gradescope, name);
-  if (mark.kind == Mark::Kind::not_judged) {
+  if (mark.kind == StudentResult::Kind::not_judged) {
     std::error_code ignored;
     if (files::is_regular_file(files::symlink_status(file, ignored))) files::remove(file, ignored);
     return;
@@ -339,7 +342,9 @@ void write_files_of(const ClassWork& work, const Student& student, const Mark& m
 
 // A grading that is interrupted before its first grade leaves the files of an earlier one.
 void write_files(const ClassWork& work, const GradedClass& all) {
-  const auto is_graded = [](const Mark& one) { return one.kind == Mark::Kind::graded; };
+  const auto is_graded = [](const StudentResult& one) {
+    return one.kind == StudentResult::Kind::graded;
+  };
   if (is_class_interrupted != 0 && std::none_of(all.marks.begin(), all.marks.end(), is_graded)) {
     return terminal::complain("nobody was graded, so no file is written");
   }
@@ -352,8 +357,10 @@ void write_files(const ClassWork& work, const GradedClass& all) {
   }
 }
 
-int status_of_class(const std::vector<Mark>& marks) {
-  const auto is_open = [](const Mark& one) { return one.kind == Mark::Kind::not_judged; };
+int status_of_class(const std::vector<StudentResult>& marks) {
+  const auto is_open = [](const StudentResult& one) {
+    return one.kind == StudentResult::Kind::not_judged;
+  };
   if (std::any_of(marks.begin(), marks.end(), is_open)) return exit_not_judged;
   return std::all_of(marks.begin(), marks.end(), has_passed) ? exit_fine : exit_violation;
 }

@@ -30,7 +30,7 @@ const problem::Problem& problem() {
        .default_scenario = "stale-set",
        .role = "server",
        .engine = "redis",
-       .patience = {.long_time = 600ms},
+       .fault_durations = {.long_time = 600ms},
        .alternatives_flag = "--writes",
        .protocol = node_protocol::types_of_protocol<CacheProtocol, NextRequest, NextList, Reminder,
                                                     LoadEnd, LogInterval, Given, Committed>,

@@ -15,7 +15,7 @@ const problem::Problem& problem() {
        .configuration = {"The replicas are n1, n2, ...; a client asks one of them at a time."},
        .default_scenario = "proof",
        .role = "replica",
-       .patience = {.long_time = 1'200ms},
+       .fault_durations = {.long_time = 1'200ms},
        // A replica's: what clients set and emit is left out.
        .protocol = node_protocol::types_of_protocol<StoreProtocol, NextRequest, GiveUp, Connected,
                                                     Requested, Answered>,

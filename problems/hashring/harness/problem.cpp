@@ -38,7 +38,7 @@ const problem::Problem& problem() {
             "of server s lies at hash(\"s#i\"), unless the scenario pins it."},
        .default_scenario = "join",
        .role = "node",
-       .patience = {.long_time = 500ms},
+       .fault_durations = {.long_time = 500ms},
        // A node's: timers and outputs of those who ask are left out.
        .protocol = node_protocol::types_of_protocol<RingProtocol, NextQuestion, AnswerTimeout,
                                                     Given, Finished>,

@@ -28,7 +28,7 @@ const problem::Problem& problem() {
                          "and probes whether they live. An operator (o1) may change the list."},
        .default_scenario = "tour",
        .role = "balancer",
-       .patience = {.long_time = 500ms},
+       .fault_durations = {.long_time = 500ms},
        // A balancer's: timers and outputs of those around it are left out.
        .protocol = node_protocol::types_of_protocol<BalancerProtocol, NextRequest, ServiceEnd,
                                                     NextList, Reminder, Tally, Given>,

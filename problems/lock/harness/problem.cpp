@@ -15,7 +15,7 @@ const problem::Problem& problem() {
        .default_scenario = "tour",
        .role = "client",
        .engine = "etcd",
-       .patience = {.long_time = 4s},
+       .fault_durations = {.long_time = 4s},
        // A client's: what the store and the resource keep and tell, and the operator, are left out.
        .protocol =
            node_protocol::types_of_protocol<LockProtocol, CompactionRequest, LeaseExpiry, StoredPut,

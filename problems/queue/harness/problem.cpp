@@ -28,7 +28,7 @@ const problem::Problem& problem() {
        .default_scenario = "worker-dies",
        .role = "server",
        .engine = "kafka",
-       .patience = {.long_time = 600ms},
+       .fault_durations = {.long_time = 600ms},
        .alternatives_flag = "--delivery",
        .protocol = node_protocol::types_of_protocol<
            QueueProtocol, NextPublish, WorkEnd, ReviewInterval, ReadInterval, TaskEnd,

@@ -32,7 +32,7 @@ const problem::Problem& problem() {
        .default_scenario = "day",
        .role = "node",
        .engine = "etcd",
-       .patience = {.long_time = 1'500ms},
+       .fault_durations = {.long_time = 1'500ms},
        // What only the given nodes exchange is left out.
        .protocol = node_protocol::types_of_protocol<ServiceProtocol, Booking, PhaseEnd,
                                                     RenewInterval, WorkEnd, NextQuestion, Stop,

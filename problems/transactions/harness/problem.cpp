@@ -20,7 +20,7 @@ const problem::Problem& problem() {
             "accounts such as a1, with 100 at first. Votes and steps have 200ms."},
        .default_scenario = "tour",
        .role = "server",
-       .patience = {.long_time = 600ms},
+       .fault_durations = {.long_time = 600ms},
        .alternatives_flag = "--protocol",
        // A server's in two-phase commit, or the orchestrator's of a saga: the rest is left out.
        .protocol = node_protocol::types_of_protocol<BankProtocol, NextTransfer, RequestTimeout,

@@ -17,7 +17,7 @@ const problem::Problem& problem() {
        .default_scenario = "tour",
        .role = "client",
        .engine = "zookeeper",
-       .patience = {.long_time = 8s, .has_connections = true},
+       .fault_durations = {.long_time = 8s, .has_connections = true},
        // A client's: what the servers tell each other, and what they and the resource keep and
        // tell, is left out.
        .protocol = node_protocol::types_of_protocol<

@@ -147,11 +147,11 @@ TEST_CASE("a scenario's file adds a stage to a grade, which a wrong program and 
   };
   CHECK(grade_of("reference").points == 7);
   const grading::GroupResult wrong = grade_of("flaw:no-writeback").groups.at(0);
-  CHECK(std::string(grading::hint_of(last, *wrong.group, wrong.losses.at(0))) ==
+  CHECK(std::string(grading::hint_of(last, *wrong.group, wrong.deductions.at(0))) ==
         "Who else has it?");
   const grading::Grade idle =
       grade_of(R"(exec:while read -r line; do echo '{"effects":[]}'; done)");
-  CHECK(idle.groups.at(0).losses.at(0).kind == grading::Loss::Kind::not_seen);
+  CHECK(idle.groups.at(0).deductions.at(0).kind == grading::Deduction::Kind::not_seen);
 }
 
 TEST_CASE("a scenario that the reference fails, or that idle nodes pass, is not graded") {

@@ -67,14 +67,14 @@ TEST_CASE("what a search breaks costs points, and is told as a shortest way") {
   const Json json = parsed("raft" + words + " --json");
   bool is_searched = false;
   for (const Json& group : json["groups"]) {
-    for (const Json& loss : group["losses"]) {
-      if (loss["run"] != "search") continue;
+    for (const Json& deduction : group["losses"]) {
+      if (deduction["run"] != "search") continue;
       is_searched = true;
-      CHECK(loss["steps"].size() > 5);
-      const std::string replay = loss["replay"].as_string();
+      CHECK(deduction["steps"].size() > 5);
+      const std::string replay = deduction["replay"].as_string();
       const ProgramResult again = run_shell(replay);
       CHECK(again.status == 1);
-      CHECK(has(again.out, loss["verdict"]["reason"].get<std::string>().substr(0, 20)));
+      CHECK(has(again.out, deduction["verdict"]["reason"].get<std::string>().substr(0, 20)));
     }
   }
   CHECK(is_searched);
@@ -93,12 +93,12 @@ TEST_CASE("who cannot be searched is told why, and loses nothing by it") {
 TEST_CASE("the command in a story shows exactly this failure") {
   const Json json = graded("lock", "--flaw exists-check");
   for (const Json& group : json["groups"]) {
-    for (const Json& loss : group["losses"]) {
-      std::string words = loss["replay"].as_string();
+    for (const Json& deduction : group["losses"]) {
+      std::string words = deduction["replay"].as_string();
       words = words.substr(words.find(' ') + 1);
       const ProgramResult replayed = run_dsys(words);
       CHECK(replayed.status == 1);
-      CHECK(has(replayed.out, "BROKEN    " + loss["verdict"]["id"].as_string()));
+      CHECK(has(replayed.out, "BROKEN    " + deduction["verdict"]["id"].as_string()));
     }
   }
   CHECK(json["score"] < 100);

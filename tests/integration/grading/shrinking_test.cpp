@@ -77,12 +77,12 @@ TEST_CASE("a program that ends by itself is shrunk to a run in which it does the
   const std::string dies =
       "bash -c \"sed -u 20q | " + program + " raft node | sed -u s/,.renews.:true//\"";
   const Json json = Json::parse(run_dsys("raft grade --stage 1 --json --exec '" + dies + "'").out);
-  const Json& loss = json["groups"][0]["losses"][0];
-  REQUIRE(loss["kind"] == "failed");
-  const Json& shrunk = loss["shrunk"];
+  const Json& deduction = json["groups"][0]["losses"][0];
+  REQUIRE(deduction["kind"] == "failed");
+  const Json& shrunk = deduction["shrunk"];
   REQUIRE(shrunk.is_object());
-  CHECK(shrunk["failure"]["what"] == loss["failure"]["what"]);
-  CHECK(shrunk["replay"] == loss["replay"]);
+  CHECK(shrunk["failure"]["what"] == deduction["failure"]["what"]);
+  CHECK(shrunk["replay"] == deduction["replay"]);
   CHECK(shrunk["from"]["events"] >= shrunk["events"]);
 }
 

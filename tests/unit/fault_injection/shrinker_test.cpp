@@ -20,7 +20,7 @@ bool contains(const Texts& texts, const std::string& text) {
   return std::find(texts.begin(), texts.end(), text) != texts.end();
 }
 
-Staging large() {
+RunInputs large() {
   return {.nodes = 7,
           .absent = {},
           .script = {"100ms crash n1", "when n2 emits Applied split n1,n2,c1|n3,n6,c2",
@@ -31,9 +31,9 @@ Staging large() {
 }
 
 // As many events as there are things that happen.
-std::uint64_t events_of(const Staging& staging) {
-  return staging.nodes * std::uint64_t{10} + (3 - staging.absent.size()) * 5 +
-         staging.script.size() + staging.faults.size();
+std::uint64_t events_of(const RunInputs& inputs) {
+  return inputs.nodes * std::uint64_t{10} + (3 - inputs.absent.size()) * 5 + inputs.script.size() +
+         inputs.faults.size();
 }
 
 template <typename Condition>
@@ -41,42 +41,42 @@ ShrinkTask task_of(Condition breaks) {
   return {.start = large(),
           .nodes_min = 3,
           .others = {"c1", "c2", "c3"},
-          .run = [breaks](const Staging& staging) {
-            return Trial{.breaks = breaks(staging), .events = events_of(staging), .end = 400ms};
+          .run = [breaks](const RunInputs& inputs) {
+            return Trial{.breaks = breaks(inputs), .events = events_of(inputs), .end = 400ms};
           }};
 }
 
 }  // namespace
 
 TEST_CASE("the shrinker leaves exactly what the break needs") {
-  const auto shrunk = shrink(task_of([](const Staging& staging) {
-    return staging.nodes >= 5 && contains(staging.script, "heal") &&
-           contains(staging.faults, "500ms crash n4") && !contains(staging.absent, "c2");
+  const auto shrunk = shrink(task_of([](const RunInputs& inputs) {
+    return inputs.nodes >= 5 && contains(inputs.script, "heal") &&
+           contains(inputs.faults, "500ms crash n4") && !contains(inputs.absent, "c2");
   }));
   REQUIRE(shrunk.has_value());
-  CHECK(shrunk->staging.nodes == 5);
-  CHECK(shrunk->staging.script == Texts{"heal"});
-  CHECK(shrunk->staging.faults == Texts{"500ms crash n4"});
-  CHECK(shrunk->staging.absent == Texts{"c1", "c3"});
-  CHECK(shrunk->staging.length == Duration{400ms});
-  CHECK(shrunk->events == events_of(shrunk->staging));
+  CHECK(shrunk->inputs.nodes == 5);
+  CHECK(shrunk->inputs.script == Texts{"heal"});
+  CHECK(shrunk->inputs.faults == Texts{"500ms crash n4"});
+  CHECK(shrunk->inputs.absent == Texts{"c1", "c3"});
+  CHECK(shrunk->inputs.length == Duration{400ms});
+  CHECK(shrunk->events == events_of(shrunk->inputs));
 }
 
 TEST_CASE("a break that needs nothing has no script, no clients and the fewest nodes") {
-  const auto shrunk = shrink(task_of([](const Staging&) { return true; }));
+  const auto shrunk = shrink(task_of([](const RunInputs&) { return true; }));
   REQUIRE(shrunk.has_value());
-  CHECK(shrunk->staging.nodes == 3);
-  CHECK(shrunk->staging.script.empty());
-  CHECK(shrunk->staging.faults.empty());
-  CHECK(shrunk->staging.absent.size() == 3);
+  CHECK(shrunk->inputs.nodes == 3);
+  CHECK(shrunk->inputs.script.empty());
+  CHECK(shrunk->inputs.faults.empty());
+  CHECK(shrunk->inputs.absent.size() == 3);
 }
 
 TEST_CASE("what did not break is not shrunk, and what cannot be taken from is left") {
-  CHECK_FALSE(shrink(task_of([](const Staging&) { return false; })).has_value());
-  ShrinkTask task = task_of([](const Staging& staging) { return staging == large(); });
+  CHECK_FALSE(shrink(task_of([](const RunInputs&) { return false; })).has_value());
+  ShrinkTask task = task_of([](const RunInputs& inputs) { return inputs == large(); });
   const auto run = task.run;
-  task.run = [run](const Staging& staging) {
-    Trial trial = run(staging);
+  task.run = [run](const RunInputs& inputs) {
+    Trial trial = run(inputs);
     trial.end.reset();  // it breaks at the end: the length stays
     return trial;
   };
@@ -84,26 +84,25 @@ TEST_CASE("what did not break is not shrunk, and what cannot be taken from is le
 }
 
 TEST_CASE("steps that belong together are taken away one by one, or kept together") {
-  const auto shrunk = shrink(task_of([](const Staging& staging) {
-    return contains(staging.script, "100ms crash n1") ==
-               contains(staging.script, "2s restart n1") &&
-           contains(staging.script, "pause n6");
+  const auto shrunk = shrink(task_of([](const RunInputs& inputs) {
+    return contains(inputs.script, "100ms crash n1") == contains(inputs.script, "2s restart n1") &&
+           contains(inputs.script, "pause n6");
   }));
   REQUIRE(shrunk.has_value());
-  CHECK(shrunk->staging.script == Texts{"pause n6"});
+  CHECK(shrunk->inputs.script == Texts{"pause n6"});
 }
 
 TEST_CASE("a step that is taken away hands on the moment that it waited for") {
-  ShrinkTask task = task_of([](const Staging& staging) {
+  ShrinkTask task = task_of([](const RunInputs& inputs) {
     const bool waits =
-        !staging.script.empty() && staging.script[0].starts_with("when n2 emits Applied");
-    return waits && (contains(staging.script, "pause n6") ||
-                     contains(staging.script, "when n2 emits Applied pause n6"));
+        !inputs.script.empty() && inputs.script[0].starts_with("when n2 emits Applied");
+    return waits && (contains(inputs.script, "pause n6") ||
+                     contains(inputs.script, "when n2 emits Applied pause n6"));
   });
   task.start.script = {"when n2 emits Applied say it is done", "pause n6", "heal"};
   const auto shrunk = shrink(task);
   REQUIRE(shrunk.has_value());
-  CHECK(shrunk->staging.script == Texts{"when n2 emits Applied pause n6"});
+  CHECK(shrunk->inputs.script == Texts{"when n2 emits Applied pause n6"});
 }
 
 TEST_CASE("with fewer nodes and clients, splits lose their names and other steps go with them") {
@@ -134,36 +133,36 @@ TEST_CASE("a step comes apart into its trigger and its fault") {
 
 TEST_CASE("the shrinker never makes more runs than it may, and what it gives breaks") {
   for (const std::uint64_t runs_max : {2U, 3U, 5U, 8U, 13U, 40U}) {
-    const auto breaks = [](const Staging& staging) {
-      return staging.nodes >= 4 && contains(staging.script, "heal");
+    const auto breaks = [](const RunInputs& inputs) {
+      return inputs.nodes >= 4 && contains(inputs.script, "heal");
     };
     std::uint64_t runs = 0;
     ShrinkTask task = task_of(breaks);
     task.runs_max = runs_max;
     const auto run = task.run;
-    task.run = [&](const Staging& staging) {
+    task.run = [&](const RunInputs& inputs) {
       ++runs;
-      return run(staging);
+      return run(inputs);
     };
     CAPTURE(runs_max);
     const auto shrunk = shrink(task);
     CHECK(runs <= runs_max);
     if (!shrunk) continue;
     CHECK(shrunk->runs == runs);
-    CHECK(breaks(shrunk->staging));
-    CHECK(shrunk->staging.script.size() <= large().script.size());
+    CHECK(breaks(shrunk->inputs));
+    CHECK(shrunk->inputs.script.size() <= large().script.size());
     CHECK(shrunk->events <= events_of(large()));
   }
 }
 
 TEST_CASE("the shrinker ends when it has made as many events as it may") {
   ShrinkTask task =
-      task_of([](const Staging& staging) { return contains(staging.script, "heal"); });
+      task_of([](const RunInputs& inputs) { return contains(inputs.script, "heal"); });
   std::uint64_t events = 0;
   const auto run = task.run;
   task.events_max = 300;
-  task.run = [&](const Staging& staging) {
-    const Trial trial = run(staging);
+  task.run = [&](const RunInputs& inputs) {
+    const Trial trial = run(inputs);
     events += trial.events;
     return trial;
   };
@@ -172,35 +171,35 @@ TEST_CASE("the shrinker ends when it has made as many events as it may") {
 }
 
 TEST_CASE("a smaller staging with more events before the break is not taken") {
-  ShrinkTask task = task_of([](const Staging&) { return true; });
-  task.run = [](const Staging& staging) {
-    return Trial{.breaks = true, .events = 1000 - staging.script.size(), .end = 400ms};
+  ShrinkTask task = task_of([](const RunInputs&) { return true; });
+  task.run = [](const RunInputs& inputs) {
+    return Trial{.breaks = true, .events = 1000 - inputs.script.size(), .end = 400ms};
   };
   const auto shrunk = shrink(task);
   REQUIRE(shrunk.has_value());
-  CHECK(shrunk->staging.script.size() == large().script.size());
+  CHECK(shrunk->inputs.script.size() == large().script.size());
 }
 
 TEST_CASE("a run that breaks only sometimes is not believed") {
   int runs = 0;
-  ShrinkTask task = task_of([](const Staging&) { return true; });
-  task.run = [&](const Staging& staging) {
-    return Trial{.breaks = ++runs < 4, .events = events_of(staging), .end = 400ms};
+  ShrinkTask task = task_of([](const RunInputs&) { return true; });
+  task.run = [&](const RunInputs& inputs) {
+    return Trial{.breaks = ++runs < 4, .events = events_of(inputs), .end = 400ms};
   };
   CHECK_FALSE(shrink(task).has_value());
 }
 
 TEST_CASE("the same task gives the same result") {
   const auto once = [] {
-    return shrink(task_of([](const Staging& staging) {
-      return staging.nodes * staging.script.size() >= 12 && staging.script.size() % 2 == 0;
+    return shrink(task_of([](const RunInputs& inputs) {
+      return inputs.nodes * inputs.script.size() >= 12 && inputs.script.size() % 2 == 0;
     }));
   };
   const auto first = once();
   const auto second = once();
   REQUIRE(first.has_value());
   REQUIRE(second.has_value());
-  CHECK(first->staging == second->staging);
+  CHECK(first->inputs == second->inputs);
   CHECK(first->runs == second->runs);
 }
 

@@ -19,7 +19,7 @@ namespace {
 using problem::Rubric;
 using problem::seeds_of_grading;
 
-using fault_injection::Mishap;
+using fault_injection::FaultType;
 using properties::PropertyKind;
 using properties::Verdict;
 
@@ -39,7 +39,7 @@ Rubric rubric() {
                                     .properties = {"S2", "L1"},
                                     .scenarios = {"other"},
                                     .witnesses = {"W1"},
-                                    .drills = {{"short", {Mishap::power_loss}}}}}}}}},
+                                    .sweeps = {{"short", {FaultType::power_loss}}}}}}}}},
           .efficiency_scenario = "plain"};
 }
 
@@ -48,9 +48,9 @@ using Breaks = std::function<bool(const GradedRun& run, std::string_view propert
 
 Outcome run_of(const GradedRun& run, const Breaks& breaks) {
   properties::RunResult result;
-  if (run.finds_places) {
-    result.places = {{.event = 3, .kind = EventKind::write, .node = node_id('n', 1)},
-                     {.event = 4, .kind = EventKind::send, .node = node_id('n', 1)}};
+  if (run.finds_injection_points) {
+    result.injection_points = {{.event = 3, .kind = EventKind::write, .node = node_id('n', 1)},
+                               {.event = 4, .kind = EventKind::send, .node = node_id('n', 1)}};
   }
   for (const std::string_view id : run.properties) {
     const PropertyKind kind = id[0] == 'S'   ? PropertyKind::always
@@ -67,24 +67,25 @@ Outcome run_of(const GradedRun& run, const Breaks& breaks) {
 Grade graded(const Breaks& breaks, unsigned stage = 0) {
   return grade(rubric(), {.stage = stage,
                           .jobs = 2,
-                          .patience = {.long_time = 500ms},
+                          .fault_durations = {.long_time = 500ms},
                           .run = [&](const GradedRun& run) { return run_of(run, breaks); }});
 }
 
 }  // namespace
 
 TEST_CASE("a drill is run once, and again with each of its mishaps at each place") {
-  std::multiset<std::string> drilled;
+  std::multiset<std::string> swept;
   std::mutex mutex;
-  const Grade all = grade(
-      rubric(), {.jobs = 2, .patience = {.long_time = 500ms}, .run = [&](const GradedRun& run) {
-                   const std::scoped_lock lock(mutex);
-                   if (run.kind == RunKind::drill) {
-                     drilled.insert(run.misfortune ? run.misfortune->faults.front() : "as it is");
-                   }
-                   return run_of(run, [](auto&&...) { return false; });
-                 }});
-  CHECK(drilled ==
+  const Grade all =
+      grade(rubric(),
+            {.jobs = 2, .fault_durations = {.long_time = 500ms}, .run = [&](const GradedRun& run) {
+               const std::scoped_lock lock(mutex);
+               if (run.kind == RunKind::sweep) {
+                 swept.insert(run.injected_fault ? run.injected_fault->faults.front() : "as it is");
+               }
+               return run_of(run, [](auto&&...) { return false; });
+             }});
+  CHECK(swept ==
         std::multiset<std::string>{"as it is", "event 3 power-loss n1", "event 4 power-loss n1"});
   CHECK(all.points == 100);
   CHECK(all.runs == 2 * seeds_of_grading + 3);
@@ -93,11 +94,11 @@ TEST_CASE("a drill is run once, and again with each of its mishaps at each place
 TEST_CASE("a drill that becomes a long run is made with fewer faults") {
   const auto runs_if_it_has = [](std::uint64_t events) {
     const Grade all = grade(
-        rubric(), {.patience = {.long_time = 500ms}, .run = [&](const GradedRun& run) {
+        rubric(), {.fault_durations = {.long_time = 500ms}, .run = [&](const GradedRun& run) {
                      Outcome outcome = run_of(run, [](auto&&...) { return false; });
                      outcome.result.events = events;
-                     for (std::uint64_t i = 1; run.finds_places && i <= 80; ++i) {
-                       outcome.result.places.push_back(
+                     for (std::uint64_t i = 1; run.finds_injection_points && i <= 80; ++i) {
+                       outcome.result.injection_points.push_back(
                            {.event = 10 + i, .kind = EventKind::write, .node = node_id('n', 1)});
                      }
                      return outcome;
@@ -111,11 +112,12 @@ TEST_CASE("a drill that becomes a long run is made with fewer faults") {
 
 TEST_CASE("what breaks under one fault costs the check that asks for the drill") {
   const Grade lost = graded([](const GradedRun& run, std::string_view property) {
-    return property == "L1" && run.misfortune && run.misfortune->mishap == Mishap::power_loss;
+    return property == "L1" && run.injected_fault &&
+           run.injected_fault->fault_type == FaultType::power_loss;
   });
   CHECK(lost.points == 30);
-  REQUIRE(lost.groups[1].losses.size() == 1);
-  CHECK(lost.groups[1].losses[0].misfortune->faults.front() == "event 3 power-loss n1");
+  REQUIRE(lost.groups[1].deductions.size() == 1);
+  CHECK(lost.groups[1].deductions[0].injected_fault->faults.front() == "event 3 power-loss n1");
 }
 
 TEST_CASE("what must always hold costs points wherever it breaks; what is owed does not") {
@@ -155,23 +157,24 @@ TEST_CASE("a mistake that its own stage has paid for costs nothing in a later on
 TEST_CASE("what breaks only under two faults costs a drill that has pairs") {
   Rubric paired = rubric();
   const auto points = [&] {
-    return grade(paired,
-                 {.patience = {.long_time = 500ms},
-                  .run =
-                      [](const GradedRun& run) {
-                        return run_of(run, [](const GradedRun& one, std::string_view property) {
-                          return property == "L1" && one.misfortune && one.misfortune->is_pair;
-                        });
-                      }})
+    return grade(paired, {.fault_durations = {.long_time = 500ms},
+                          .run =
+                              [](const GradedRun& run) {
+                                return run_of(run,
+                                              [](const GradedRun& one, std::string_view property) {
+                                                return property == "L1" && one.injected_fault &&
+                                                       one.injected_fault->is_pair;
+                                              });
+                              }})
         .points;
   };
   CHECK(points() == 100);
-  paired.stages[1].groups[0].checks[0].drills[0].pairs = 1;
+  paired.stages[1].groups[0].checks[0].sweeps[0].pairs = 1;
   CHECK(points() == 30);
 }
 
 TEST_CASE("a grade may stop at the first lost point") {
-  const Grade lost = grade(rubric(), {.stops_at_loss = true, .run = [](const GradedRun& run) {
+  const Grade lost = grade(rubric(), {.stops_at_deduction = true, .run = [](const GradedRun& run) {
                                         return run_of(run, [](const GradedRun& one, auto&&) {
                                           return one.scenario == "plain" && one.seed == 2;
                                         });
@@ -179,7 +182,7 @@ TEST_CASE("a grade may stop at the first lost point") {
   CHECK(lost.was_stopped);
   CHECK_FALSE(lost.passed(0));
   CHECK(lost.runs == 4);  // no scenario has its second seed before all, and drills, had a first
-  const Grade idle = grade(rubric(), {.stops_at_loss = true, .run = [](const GradedRun& run) {
+  const Grade idle = grade(rubric(), {.stops_at_deduction = true, .run = [](const GradedRun& run) {
                                         Outcome outcome =
                                             run_of(run, [](auto&&...) { return false; });
                                         for (Verdict& one : outcome.result.verdicts) {
@@ -209,9 +212,9 @@ TEST_CASE(
       {.text = {.id = "S2", .kind = PropertyKind::always}, .outcome = Verdict::Outcome::broken});
   const Grade lost = with(broken);
   CHECK(lost.points == 30);
-  REQUIRE(lost.groups[1].losses.size() == 1);
-  CHECK(lost.groups[1].losses[0].run == RunKind::search);
-  CHECK(lost.groups[1].losses[0].way == broken.way);
+  REQUIRE(lost.groups[1].deductions.size() == 1);
+  CHECK(lost.groups[1].deductions[0].run == RunKind::search);
+  CHECK(lost.groups[1].deductions[0].way == broken.way);
   broken.result.verdicts[0].text.id = "S1";  // whose stage does not search, and keeps its points
   CHECK(with(broken).points == 30);
   Outcome failed;

@@ -53,7 +53,9 @@ grading::Grade grade_of_stage() {
   });
   return grading::grade(
       problem().rubric,
-      {.jobs = 2, .patience = {.long_time = 500ms}, .run = [&](const grading::GradedRun& run) {
+      {.jobs = 2,
+       .fault_durations = {.long_time = 500ms},
+       .run = [&](const grading::GradedRun& run) {
          return grading::Outcome{
              .result = problem().run(
                  scenario_named(problem(), run.scenario), cut,
@@ -68,9 +70,9 @@ void check_stage() {
   CHECK(grade.stage_reached == stage);
   for (const grading::GroupResult& one : grade.groups) {
     CAPTURE(std::string(one.group->id));
-    for (const grading::Loss& loss : one.losses) {
-      CAPTURE(std::string(loss.scenario));
-      CAPTURE(std::string(loss.verdict.text.id));
+    for (const grading::Deduction& deduction : one.deductions) {
+      CAPTURE(std::string(deduction.scenario));
+      CAPTURE(std::string(deduction.verdict.text.id));
       CHECK(one.stage > stage);
     }
   }

@@ -103,10 +103,10 @@ TEST_CASE("each protocol keeps its promises at every fault; 3PC only if silence 
     CAPTURE(std::string(one.name));
     const narration::EveryFault tried = struck(one.name);
     CHECK((tried.broken_runs > 0) == (one.name == "3pc"));
-    using fault_injection::Mishap;
-    for (const Mishap mishap :
-         {Mishap::crash, Mishap::power_loss, Mishap::blackout, Mishap::unsynced}) {
-      CHECK(tried.broken_by.at(mishap) == 0);
+    using fault_injection::FaultType;
+    for (const FaultType fault_type :
+         {FaultType::crash, FaultType::power_loss, FaultType::blackout, FaultType::unsynced}) {
+      CHECK(tried.broken_by.at(fault_type) == 0);
     }
     CHECK(tried.moments.size() > 10);
     if (one.name == "2pc") table += rows_of(tried);

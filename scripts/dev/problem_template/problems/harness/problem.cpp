@@ -11,7 +11,7 @@ const problem::Problem& problem() {
        .configuration = {"Clients draw their tickets at n1."},
        .default_scenario = "power",
        .role = "server",
-       .patience = {.long_time = 200ms},
+       .fault_durations = {.long_time = 200ms},
        // A server's: what clients set and emit is left out.
        .protocol = node_protocol::types_of_protocol<TicketProtocol, NextDraw, Requested, Served>,
        .all_types = &types_of<TicketProtocol>(),

@@ -11,19 +11,19 @@
 namespace dsys::grading {
 
 // The run that a loss comes from, and what broke in it.
-std::string run_key(const Loss& loss);
-narration::Breakage breakage_of(const Loss& loss);
+std::string run_key(const Deduction& deduction);
+narration::FailingRun failing_run_of(const Deduction& deduction);
 
 // A loss that is told in full: the first of those that come from the same.
-struct ToldLoss {
+struct ReportedDeduction {
   const GroupResult* result = nullptr;
-  const Loss* loss = nullptr;
+  const Deduction* deduction = nullptr;
   std::string_view same_as;  // the group that told it before; empty: this one does
 };
 
-std::vector<ToldLoss> told_losses(const Grade& grade);
+std::vector<ReportedDeduction> reported_deductions(const Grade& grade);
 
 // One sentence: what was lost by what.
-std::string loss_sentence(const Loss& loss);
+std::string deduction_sentence(const Deduction& deduction);
 
 }  // namespace dsys::grading
