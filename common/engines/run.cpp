@@ -68,11 +68,11 @@ class LiveRun final : public properties::RunDriver, public Observer {
             .entries = recorder.take()};
   }
 
-  void replace_nodes(std::vector<simulator::Participant>& cast) override {
+  void replace_nodes(std::vector<simulator::Participant>& topology) override {
     Reach reach{offer_.system.title};
     if (setting_.members > 1) reach.members.emplace_back("leader");
     bool has_players = false;
-    for (simulator::Participant& one : cast) {
+    for (simulator::Participant& one : topology) {
       if (NodeFactory taken = venue_->take(one.id)) {
         one.factory = std::move(taken);
         taken_.push_back(one.id);
@@ -91,7 +91,7 @@ class LiveRun final : public properties::RunDriver, public Observer {
       if (setting_.members > 1) reach.peers.push_back(to_string(seat));
       if (std::count(taken_.begin(), taken_.end(), seat) > 0) continue;
       reach.members.push_back(to_string(seat));
-      cast.push_back({seat, [] { return std::make_unique<IdleNode>(); }});
+      topology.push_back({seat, [] { return std::make_unique<IdleNode>(); }});
     }
     reach.fit(request_.options, scenario_);
   }

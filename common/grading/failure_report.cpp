@@ -166,15 +166,16 @@ void print_search(const Graded& graded, const Deduction& deduction, terminal::Te
       fmt::format("Every order of events was tried, from an opening on. Search {}: {}.",
                   exploration.name, exploration.title),
       4);
-  if (!exploration.opening.empty()) {
-    terminal.paragraph(fmt::format("Opening: {}.", exploration.opening_text()), 4);
+  if (!exploration.prefix.empty()) {
+    terminal.paragraph(fmt::format("Opening: {}.", exploration.prefix_text()), 4);
   }
   problem::ExploreRequest request{.exploration = std::string(exploration.name)};
   if (deduction.kind == Deduction::Kind::broken) request.properties = {deduction.verdict.text.id};
   graded.implementation.play_in(request);
-  const problem::Path path = graded.problem->retrace(request, deduction.way);
-  terminal.line(fmt::format("    A shortest way, {}:", counted(deduction.way.size(), "step")));
-  narration::print_way(path, terminal);
+  const problem::Path path = graded.problem->retrace(request, deduction.counterexample);
+  terminal.line(
+      fmt::format("    A shortest way, {}:", counted(deduction.counterexample.size(), "step")));
+  narration::print_counterexample(path, terminal);
   terminal.line();
 }
 
@@ -273,9 +274,9 @@ visualizer::Sight sight_of_deduction(const Graded& graded, const problem::Group&
   run.run.stop_when_broken = true;
   visualizer::Sight sight =
       deduction.run == RunKind::search
-          ? visualizer::sight_of_way(problem, graded.implementation,
-                                     {.exploration = failing_run.scenario, .properties = judged},
-                                     deduction.way)
+          ? visualizer::sight_of_path(problem, graded.implementation,
+                                      {.exploration = failing_run.scenario, .properties = judged},
+                                      deduction.counterexample)
           : visualizer::sight_of_run(problem, graded.implementation, run, judged);
   sight.title = fmt::format("{} {}: {} lost in {}", group.id, group.name,
                             counted(deduction.points, "point"), deduction.scenario);

@@ -71,7 +71,7 @@ Outcome searched(const problem::Problem& problem, const problem::ImplementationC
   problem::Explored found = problem.explore(request);
   Outcome outcome{
       .result = {.failure = std::move(found.path.failure), .events = found.handler_calls},
-      .way = std::move(found.path.steps),
+      .counterexample = std::move(found.path.steps),
       .not_searched = std::move(found.failure)};
   if (found.path.broken) outcome.result.verdicts.push_back(*std::move(found.path.broken));
   return outcome;

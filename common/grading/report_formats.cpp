@@ -68,7 +68,7 @@ Json deduction_json(const Graded& graded, const GroupResult& result, const Deduc
                    : hint_of(graded.problem->rubric, *result.group, deduction)},
       {"section", result.group->section},
       {"replay", replay_command(graded, deduction)},
-      {"steps", Json::array_of(deduction.way, Json::raw)},
+      {"steps", Json::array_of(deduction.counterexample, Json::raw)},
       {"shrunk", shrunk == nullptr
                      ? Json()
                      : narration::shrunk_json(*graded.problem, std::string(deduction.scenario),

@@ -146,14 +146,14 @@ class Examiner {
       if (!is_mine) return;
       Deduction deduction = deduction_of(run, Deduction::Kind::failed);
       deduction.failure = outcome.result.failure;
-      deduction.way = outcome.way;
+      deduction.counterexample = outcome.counterexample;
       return consider(std::move(deduction));
     }
     for (const properties::Verdict& verdict : outcome.result.verdicts) {
       if (verdict.is_broken() && pays_for(run, verdict.text)) {
         first_payers_.emplace(verdict.text.id, check_);
         Deduction deduction = with(deduction_of(run, Deduction::Kind::broken), verdict);
-        deduction.way = outcome.way;
+        deduction.counterexample = outcome.counterexample;
         consider(std::move(deduction));
       }
     }

@@ -40,7 +40,7 @@ struct Deduction {
   std::string_view scenario;  // or exploration
   std::uint64_t seed = 1;
   std::optional<fault_injection::InjectedFault> injected_fault{};  // of a drill
-  std::vector<std::string> way{};                                  // of a search: its steps
+  std::vector<std::string> counterexample{};                       // of a search: its steps
   properties::Verdict verdict;                    // broken, not_seen: of that property
   std::optional<properties::RunFailure> failure;  // failed
 };
@@ -101,7 +101,7 @@ struct GradedRun {
 // What a run came to. Of a search only what is broken has a verdict.
 struct Outcome {
   properties::RunResult result;
-  std::vector<std::string> way{};                        // of a search: the steps to what is broken
+  std::vector<std::string> counterexample{};             // of a search: the steps to what is broken
   std::optional<properties::RunFailure> not_searched{};  // why
 };
 

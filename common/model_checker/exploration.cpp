@@ -9,8 +9,8 @@
 
 namespace dsys::model_checker {
 
-std::string Exploration::opening_text() const {
-  return fmt::format("{}", fmt::join(opening, "; "));
+std::string Exploration::prefix_text() const {
+  return fmt::format("{}", fmt::join(prefix, "; "));
 }
 
 std::string Exploration::bounds_text() const {

@@ -39,7 +39,7 @@ DSYS_DESCRIBE(FaultBounds, crashes, power_losses, losses, duplicates, waits)
 //   "settle but AppendEntries": the same, but those of this type stay under way
 //   "lose AppendEntries": all of this type that are under way, if there are any
 // Whoever settles and loses by types assumes nothing of how many messages a node takes, and when.
-using Opening = std::vector<std::string_view>;
+using PathPrefix = std::vector<std::string_view>;
 
 // What a search does not follow because something else comes to the same.
 struct Reductions {
@@ -57,11 +57,11 @@ struct Exploration {
   std::string_view name;   // elections
   std::string_view title;  // one line: what is tried
   unsigned nodes = 3;
-  simulator::MakeCast cast{};
+  simulator::MakeTopology topology{};
   std::vector<std::string_view> properties;  // ids of what is judged: `always` only
   std::vector<TimerBound> timers;            // at most 8 types
   FaultBounds faults;
-  Opening opening{};
+  PathPrefix prefix{};
   std::uint32_t depth = UINT32_MAX;  // events after the opening
   std::size_t in_flight_most = 24;   // states with more messages under way are not followed
   // At most five nodes that play the same part, so that a state in which they have each other's
@@ -72,7 +72,7 @@ struct Exploration {
 
   // What may happen how often: "2 ElectionTimeout at any moment, 1 crash; 12 steps".
   std::string bounds_text() const;
-  std::string opening_text() const;  // its steps, with ; between them
+  std::string prefix_text() const;  // its steps, with ; between them
 };
 
 }  // namespace dsys::model_checker

@@ -10,10 +10,10 @@ namespace dsys::model_checker {
 Explorer::Explorer(const Exploration& exploration, const Implementation& implementation,
                    const std::vector<properties::Property>& properties, const Reductions& reduces)
     : exploration_(exploration), reduces_(reduces) {
-  for (auto& one : exploration.cast(implementation, exploration.nodes)) {
-    seats_.push_back({one.id, std::move(one.factory)});
+  for (auto& one : exploration.topology(implementation, exploration.nodes)) {
+    slots_.push_back({one.id, std::move(one.factory)});
   }
-  DSYS_ASSERT(seats_.size() <= seats_most && exploration.timers.size() <= timers_most);
+  DSYS_ASSERT(slots_.size() <= slots_max && exploration.timers.size() <= timers_most);
   Checkers checkers;
   for (const properties::Property& one : properties) {
     DSYS_ASSERT(one.text.kind == properties::PropertyKind::always);

@@ -55,31 +55,32 @@ class Explorer {
 
   // --- Paths ---
 
-  Step step_of(std::uint32_t label) const;
+  PathStep step_of(std::uint32_t label) const;
 
   // Tells what happens in the opening and on a path from there, event by event. The time of an
   // event is the number of its step, in milliseconds; the opening is at 0.
-  void tell(const std::vector<std::uint32_t>& path, Observer& observer);
+  void report(const std::vector<std::uint32_t>& path, Observer& observer);
 
   // Of all steps that can be taken behind `path`.
   std::vector<std::uint32_t> labels_behind(const std::vector<std::uint32_t>& path);
 
   // The label of the step that can be taken behind `path`, for paths that come from a file; nothing
   // if no such step is possible there.
-  std::optional<std::uint32_t> label_of(const std::vector<std::uint32_t>& path, const Step& wanted);
+  std::optional<std::uint32_t> label_of(const std::vector<std::uint32_t>& path,
+                                        const PathStep& wanted);
 
  private:
   SearchOutcome search(const SearchLimits& limits,
                        const std::function<void(const SearchCounts&)>& progress);
 
-  static constexpr std::size_t seats_most = 16;
+  static constexpr std::size_t slots_max = 16;
   static constexpr std::size_t timers_most = 8;
   static constexpr std::size_t words_most = 512;
   static constexpr std::size_t settling_most = 10'000;  // messages, until all is quiet
   static constexpr std::size_t monitor_word = 0;
   // 64 bits, in words of 16: a state of small words takes less room (StateRecord).
   static constexpr std::size_t faults_word = 1;
-  static constexpr std::size_t first_life = faults_word + 4;
+  static constexpr std::size_t first_node_state = faults_word + 4;
   static constexpr std::uint32_t no_violation = UINT32_MAX;
   static constexpr std::uint32_t node_failed =
       UINT32_MAX - 1;                                 // no property: the node cannot go on
@@ -87,30 +88,30 @@ class Explorer {
   static constexpr std::size_t renamings_most = 120;
   static constexpr std::uint32_t under_all_names = 1U << 31U;  // of an observation: see together()
 
-  struct Seat {
+  struct NodeSlot {
     NodeId id{};
     NodeFactory factory;
   };
-  struct Alarm {  // a timer of one node
-    std::uint32_t seat = 0;
+  struct NodeTimer {  // a timer of one node
+    std::uint32_t slot = 0;
     SharedValue timer;
   };
   struct Observed {
     EventKind kind{};
     NodeId node{};
     NodeId peer{};
-    std::uint32_t letter = UINT32_MAX;
+    std::uint32_t envelope = UINT32_MAX;
     std::uint32_t output = UINT32_MAX;
   };
   using Checkers = std::vector<std::unique_ptr<properties::Checker>>;
   using Monitor = std::vector<std::uint32_t>;  // for each property, a number in checker_states_
-  struct ArmedAlarm {
-    std::uint32_t alarm = 0;
+  struct ArmedTimer {
+    std::uint32_t node_timer = 0;
     std::uint32_t bound = 0;  // that it counts against
   };
   // One way that an event at a node may go.
   struct Outcome {
-    std::uint32_t life = 0;
+    std::uint32_t node_state = 0;
     std::uint32_t observation = 0;
     std::uint32_t sent_begin = 0;
     std::uint32_t sent_count = 0;
@@ -128,11 +129,11 @@ class Explorer {
   static std::uint64_t one_more(std::uint32_t kind) { return std::uint64_t{1} << (4 * kind); }
   static std::uint64_t faults_of(Words words) {
     std::uint64_t faults = 0;
-    for (std::size_t i = first_life; i-- > faults_word;) faults = (faults << 16U) | words[i];
+    for (std::size_t i = first_node_state; i-- > faults_word;) faults = (faults << 16U) | words[i];
     return faults;
   }
   static void put_faults(std::span<std::uint32_t> words, std::uint64_t faults) {
-    for (std::size_t i = faults_word; i < first_life; ++i, faults >>= 16U) {
+    for (std::size_t i = faults_word; i < first_node_state; ++i, faults >>= 16U) {
       words[i] = static_cast<std::uint32_t>(faults & UINT16_MAX);
     }
   }
@@ -151,15 +152,15 @@ class Explorer {
     return found->second;
   }
 
-  std::uint32_t seat_of(NodeId id) const;
+  std::uint32_t slot_of(NodeId id) const;
 
-  std::uint32_t letter_of(NodeId from, NodeId to, const AnyValue& message);
-  std::uint32_t letter_alone(NodeId from, NodeId to, const AnyValue& message);
+  std::uint32_t envelope_of(NodeId from, NodeId to, const AnyValue& message);
+  std::uint32_t envelope_alone(NodeId from, NodeId to, const AnyValue& message);
 
-  std::uint32_t life_of(Life life);
-  std::uint32_t life_alone(Life life);
+  std::uint32_t node_state_of(NodeState node_state);
+  std::uint32_t node_state_alone(NodeState node_state);
 
-  std::uint32_t alarm_of(std::uint32_t seat, const SharedValue& timer);
+  std::uint32_t node_timer_of(std::uint32_t slot, const SharedValue& timer);
 
   std::uint32_t observation_of(const std::vector<Observed>& seen) {
     return number_of(observation_numbers_, encoded(seen), [&] { observations_.push_back(seen); });
@@ -170,32 +171,35 @@ class Explorer {
 
   // --- What a node does ---
 
-  static std::uint64_t key_of(std::uint32_t life, StimulusKind kind, std::uint32_t id) {
-    return (std::uint64_t{life} << 32U) | (static_cast<std::uint32_t>(kind) << kind_shift) | id;
+  static std::uint64_t key_of(std::uint32_t node_state, InputKind kind, std::uint32_t id) {
+    return (std::uint64_t{node_state} << 32U) | (static_cast<std::uint32_t>(kind) << kind_shift) |
+           id;
   }
 
   // Self is const while threads read the tables; then what is lacking is empty.
   template <typename Self>
-  static Outcomes outcomes(Self& self, std::uint32_t life, StimulusKind kind, std::uint32_t id) {
-    if (const Outcomes* const known = self.outcomes_.find(key_of(life, kind, id))) return *known;
+  static Outcomes outcomes(Self& self, std::uint32_t node_state, InputKind kind, std::uint32_t id) {
+    if (const Outcomes* const known = self.outcomes_.find(key_of(node_state, kind, id)))
+      return *known;
     if constexpr (std::is_const_v<Self>) {
       return {};
     } else {
-      return self.ask_node(life, kind, id);
+      return self.ask_node(node_state, kind, id);
     }
   }
 
-  Stimulus stimulus_of(StimulusKind kind, std::uint32_t id) const;
+  NodeInput input_of(InputKind kind, std::uint32_t id) const;
 
-  Outcomes ask_node(std::uint32_t life, StimulusKind kind, std::uint32_t id);
-  void add_ways(std::uint32_t life, StimulusKind kind, std::uint32_t id);
+  Outcomes ask_node(std::uint32_t node_state, InputKind kind, std::uint32_t id);
+  void add_branches(std::uint32_t node_state, InputKind kind, std::uint32_t id);
 
-  // Calls way(choices, strike) for each way that an event may go; it tells how many syncs it saw.
-  using Way = std::function<std::size_t(Choices& choices, const Strike& strike)>;
-  void for_each_way(std::uint32_t life, StimulusKind kind, const Way& way);
+  // Calls branch(choices, strike) for each way that an event may go; it tells how many syncs it
+  // saw.
+  using Branch = std::function<std::size_t(Choices& choices, const MidstepCrash& midstep_crash)>;
+  void for_each_branch(std::uint32_t node_state, InputKind kind, const Branch& branch);
 
-  Outcome one_way(std::uint32_t life, StimulusKind kind, std::uint32_t id, Choices& choices,
-                  const Strike& strike);
+  Outcome one_branch(std::uint32_t node_state, InputKind kind, std::uint32_t id, Choices& choices,
+                     const MidstepCrash& midstep_crash);
 
   // What properties may see, and what is told.
   void note(const Event& event, std::vector<Observed>& seen);
@@ -231,18 +235,18 @@ class Explorer {
   template <typename Self>
   static bool follow_all(Self& self, const Visit& at, Successors& out);
   template <typename Self>
-  static bool follow_letter(Self& self, const Visit& at, std::size_t place, Successors& out);
+  static bool follow_envelope(Self& self, const Visit& at, std::size_t place, Successors& out);
   template <typename Self>
-  static bool follow_seat(Self& self, const Visit& at, std::uint32_t seat, bool is_quiet,
+  static bool follow_slot(Self& self, const Visit& at, std::uint32_t slot, bool is_quiet,
                           Successors& out);
 
   // One step: the node's life is another, `removed` (the place of a message; 0: none) is gone, and
   // what the node has sent is under way.
   template <typename Self>
-  static bool follow(Self& self, const Visit& at, std::uint32_t label, std::uint32_t seat,
+  static bool follow(Self& self, const Visit& at, std::uint32_t label, std::uint32_t slot,
                      const Outcome& outcome, std::uint64_t cost, std::size_t removed,
                      Successors& out);
-  static Outcome nothing_happens(std::uint32_t life) { return {.life = life}; }
+  static Outcome nothing_happens(std::uint32_t node_state) { return {.node_state = node_state}; }
 
   bool affords(std::uint64_t faults, std::uint64_t cost) const {
     return cost == one_more(crashes) ? may(faults, crashes) : may(faults, power_losses);
@@ -250,12 +254,12 @@ class Explorer {
 
   // --- What need not be followed (explorer_reductions.cpp) ---
 
-  enum class Redundance : std::uint8_t { no, yes, unknown };
+  enum class Redundancy : std::uint8_t { no, yes, unknown };
 
   // Whether another order of two deliveries to different nodes is followed instead.
   template <typename Self>
-  static Redundance is_redundant(Self& self, const Visit& at, std::uint32_t letter,
-                                 const Outcomes& ways);
+  static Redundancy is_redundant(Self& self, const Visit& at, std::uint32_t envelope,
+                                 const Outcomes& branches);
 
   bool merges() const { return renamings_.size() > 1; }
   void tell_apart(const Asymmetry& found) {
@@ -266,19 +270,20 @@ class Explorer {
   void number_renamed(std::vector<std::uint32_t>& table, std::uint32_t number,
                       const std::function<std::uint32_t(std::uint32_t)>& number_under);
   std::uint32_t canonical(std::span<std::uint32_t> words) const;
-  std::uint32_t renamed_id(StimulusKind kind, std::uint32_t id, std::uint32_t renaming);
+  std::uint32_t renamed_id(InputKind kind, std::uint32_t id, std::uint32_t renaming);
   std::vector<std::uint32_t> really(const std::vector<std::uint32_t>& path);
-  void compare_ways(std::uint32_t life, StimulusKind kind, std::uint32_t id, Outcomes ways);
+  void compare_branches(std::uint32_t node_state, InputKind kind, std::uint32_t id,
+                        Outcomes branches);
   std::uint32_t together(const std::vector<std::uint32_t>& seen);
   std::uint32_t judge_together(std::uint32_t monitor, std::uint32_t observation);
 
   // --- The opening, and paths ---
 
-  void tell(const Event& event) { telling_.tell(event); }
-  void say(const std::string& text) { tell({.kind = EventKind::fault, .text = text}); }
+  void report(const Event& event) { path_observer_.report(event); }
+  void say(const std::string& text) { report({.kind = EventKind::fault, .text = text}); }
 
   // What is done to a node, in a sentence; nothing for messages and timers, which tell themselves.
-  void say_stimulus(StimulusKind kind, NodeId node, const Strike& strike);
+  void say_input(InputKind kind, NodeId node, const MidstepCrash& midstep_crash);
 
   // Every node starts; then the steps of the opening.
   std::vector<std::uint32_t> open();
@@ -293,44 +298,45 @@ class Explorer {
               std::vector<std::uint32_t>& queue);
 
   // The first way that it may go, with what is sent at the end of `queue`.
-  void happen(std::vector<std::uint32_t>& words, std::uint32_t seat, StimulusKind kind,
+  void happen(std::vector<std::uint32_t>& words, std::uint32_t slot, InputKind kind,
               std::uint32_t id, std::vector<std::uint32_t>& queue);
 
   // Takes a step of a path, and tells it.
   void take_step(std::vector<std::uint32_t>& words, std::uint32_t label);
 
-  static StimulusKind stimulus_kind(StepKind kind);
+  static InputKind input_kind(StepKind kind);
 
-  Outcome take_way(std::uint32_t life, StimulusKind kind, std::uint32_t id, std::uint32_t variant);
+  Outcome take_branch(std::uint32_t node_state, InputKind kind, std::uint32_t id,
+                      std::uint32_t variant);
 
   Exploration exploration_;
   Reductions reduces_;
-  std::vector<Seat> seats_;
+  std::vector<NodeSlot> slots_;
   std::vector<std::uint32_t> root_;
-  Telling telling_;
+  PathObserver path_observer_;
   std::uint64_t handler_calls_ = 0;
-  std::size_t syncs_of_last_way_ = 0;
+  std::size_t syncs_of_last_branch_ = 0;
   std::vector<std::uint32_t> in_order_;  // what the last way sent, as it was sent
 
   // A deque keeps its elements where they are.
-  std::deque<Letter> letters_;
-  std::vector<std::uint32_t> letter_seats_;  // to whom
-  std::deque<Life> lives_;
-  std::deque<Alarm> alarms_;
+  std::deque<Envelope> envelopes_;
+  std::vector<std::uint32_t> envelope_slots_;  // to whom
+  std::deque<NodeState> node_states_;
+  std::deque<NodeTimer> node_timers_;
   std::deque<SharedValue> outputs_;
   std::deque<std::vector<Observed>> observations_;
   CheckerStates checker_states_;
   std::deque<Monitor> monitors_;
-  std::unordered_map<std::string, std::uint32_t> letter_numbers_;
-  std::unordered_map<std::string, std::uint32_t> life_numbers_;
-  std::unordered_map<std::string, std::uint32_t> alarm_numbers_;
+  std::unordered_map<std::string, std::uint32_t> envelope_numbers_;
+  std::unordered_map<std::string, std::uint32_t> node_state_numbers_;
+  std::unordered_map<std::string, std::uint32_t> node_timer_numbers_;
   std::unordered_map<std::string, std::uint32_t> output_numbers_;
   std::unordered_map<std::string, std::uint32_t> observation_numbers_;
   std::unordered_map<std::string, std::uint32_t> monitor_numbers_;
   // What the inner loop asks, in flat arrays.
-  std::vector<std::uint8_t> is_up_;          // of each life
-  std::vector<std::size_t> first_alarm_{0};  // of each life, in life_alarms_; and the end
-  std::vector<ArmedAlarm> life_alarms_;
+  std::vector<std::uint8_t> is_up_;                // of each life
+  std::vector<std::size_t> first_armed_timer_{0};  // of each life, in armed_timers_; and the end
+  std::vector<ArmedTimer> armed_timers_;
   std::vector<std::uint32_t> violations_;  // of each monitor: the place of the property
   FlatTable<Outcomes> outcomes_;
   std::vector<Outcome> outcome_list_;
@@ -341,9 +347,9 @@ class Explorer {
   std::string asymmetry_;
   std::vector<Renaming> renamings_;
   std::vector<std::uint32_t> one_after_other_;  // the number of two renamings in a row
-  std::vector<std::uint32_t> renamed_seats_;    // by renaming, then seat
-  std::vector<std::uint32_t> renamed_lives_;
-  std::vector<std::uint32_t> renamed_letters_;
+  std::vector<std::uint32_t> renamed_slots_;    // by renaming, then seat
+  std::vector<std::uint32_t> renamed_node_states_;
+  std::vector<std::uint32_t> renamed_envelopes_;
   std::vector<std::uint32_t> renamed_monitors_;
   std::deque<std::vector<std::uint32_t>> together_;
   std::unordered_map<std::string, std::uint32_t> together_numbers_;

@@ -24,7 +24,7 @@ inline std::pair<std::string_view, std::string_view> cut(std::string_view text,
 }
 
 // An opening may come from a file.
-[[noreturn]] inline void refuse_opening(std::string_view step) {
+[[noreturn]] inline void refuse_prefix(std::string_view step) {
   throw UsageError("the opening has " + in_quotes(step) + ", which is no step such as 'crash n1'");
 }
 
@@ -37,25 +37,25 @@ SearchOutcome Explorer::search(const SearchLimits& limits,
   return outcome;
 }
 
-void Explorer::tell(const std::vector<std::uint32_t>& path, Observer& observer) {
-  telling_ = Telling(observer);
-  const ToldUntilHere end(telling_);
+void Explorer::report(const std::vector<std::uint32_t>& path, Observer& observer) {
+  path_observer_ = PathObserver(observer);
+  const ScopedPathObserver end(path_observer_);
   (void)after(path);
 }
 
-Step Explorer::step_of(std::uint32_t label) const {
+PathStep Explorer::step_of(std::uint32_t label) const {
   const StepKind kind = kind_of(label);
   const std::uint32_t id = id_of(label);
-  Step step{.kind = kind, .variant = variant_of(label)};
+  PathStep step{.kind = kind, .variant = variant_of(label)};
   if (kind == StepKind::fire) {
-    step.node = seats_[alarms_[id].seat].id;
-    step.timer = alarms_[id].timer.get();
+    step.node = slots_[node_timers_[id].slot].id;
+    step.timer = node_timers_[id].timer.get();
   } else if (kind < StepKind::fire) {
-    step.node = letters_[id].to;
-    step.from = letters_[id].from;
-    step.message = letters_[id].message.get();
+    step.node = envelopes_[id].to;
+    step.from = envelopes_[id].from;
+    step.message = envelopes_[id].message.get();
   } else {
-    step.node = seats_[id].id;
+    step.node = slots_[id].id;
   }
   return step;
 }
@@ -69,38 +69,38 @@ std::vector<std::uint32_t> Explorer::labels_behind(const std::vector<std::uint32
 }
 
 std::optional<std::uint32_t> Explorer::label_of(const std::vector<std::uint32_t>& path,
-                                                const Step& wanted) {
+                                                const PathStep& wanted) {
   for (const std::uint32_t label : labels_behind(path)) {
     if (is_same(step_of(label), wanted)) return label;
   }
   return std::nullopt;
 }
 
-void Explorer::say_stimulus(StimulusKind kind, NodeId node, const Strike& strike) {
-  if (!telling_.is_on()) return;
+void Explorer::say_input(InputKind kind, NodeId node, const MidstepCrash& midstep_crash) {
+  if (!path_observer_.is_on()) return;
   const std::string name = to_string(node);
-  if (kind == StimulusKind::crash) say(name + " crashes: its memory is gone, its disk stays");
-  if (kind == StimulusKind::power_loss) {
+  if (kind == InputKind::crash) say(name + " crashes: its memory is gone, its disk stays");
+  if (kind == InputKind::power_loss) {
     say(name + " loses power: its memory is gone, and what it has not synced");
   }
-  if (kind == StimulusKind::restart) say(name + " restarts with what its disk kept");
-  if (kind == StimulusKind::wait) say("a long time passes for " + name);
-  if (strike.before_sync > 0) {
-    say(name + (strike.power ? " is about to lose power before a sync"
-                             : " is about to crash before a sync"));
+  if (kind == InputKind::restart) say(name + " restarts with what its disk kept");
+  if (kind == InputKind::wait) say("a long time passes for " + name);
+  if (midstep_crash.before_sync > 0) {
+    say(name + (midstep_crash.power ? " is about to lose power before a sync"
+                                    : " is about to crash before a sync"));
   }
 }
 
 std::vector<std::uint32_t> Explorer::open() {
-  std::vector<std::uint32_t> words(first_life + seats_.size(), 0);
+  std::vector<std::uint32_t> words(first_node_state + slots_.size(), 0);
   std::vector<std::uint32_t> queue;  // in the order in which they were sent
-  for (std::uint32_t seat = 0; seat < seats_.size(); ++seat) {
-    words[first_life + seat] = life_of({.id = seats_[seat].id});
+  for (std::uint32_t slot = 0; slot < slots_.size(); ++slot) {
+    words[first_node_state + slot] = node_state_of({.id = slots_[slot].id});
   }
-  for (std::uint32_t seat = 0; seat < seats_.size(); ++seat) {
-    happen(words, seat, StimulusKind::start, 0, queue);
+  for (std::uint32_t slot = 0; slot < slots_.size(); ++slot) {
+    happen(words, slot, InputKind::start, 0, queue);
   }
-  for (const std::string_view step : exploration_.opening) open_step(step, words, queue);
+  for (const std::string_view step : exploration_.prefix) open_step(step, words, queue);
   std::sort(queue.begin(), queue.end());
   words.insert(words.end(), queue.begin(), queue.end());
   return words;
@@ -116,7 +116,7 @@ void Explorer::open_step(std::string_view text, std::vector<std::uint32_t>& word
                          std::vector<std::uint32_t>& queue) {
   const auto [verb, rest] = cut(text, " ");
   const auto is_of_type = [&](std::string_view type) {
-    return [this, type](std::uint32_t one) { return letters_[one].message->type_name() == type; };
+    return [this, type](std::uint32_t one) { return envelopes_[one].message->type_name() == type; };
   };
   if (verb == "settle") return settle(cut(rest, "but ").second, words, queue);
   if (rest.find("->") != std::string_view::npos) return open_link(text, words, queue);
@@ -126,26 +126,26 @@ void Explorer::open_step(std::string_view text, std::vector<std::uint32_t>& word
   }
   const auto [node, timer] = cut(rest, " ");
   const auto id = parse_node_id(node);
-  const auto is_it = [&](const Seat& one) { return one.id == id; };
-  if (std::none_of(seats_.begin(), seats_.end(), is_it)) refuse_opening(text);
-  const std::uint32_t seat = seat_of(*id);
+  const auto is_it = [&](const NodeSlot& one) { return one.id == id; };
+  if (std::none_of(slots_.begin(), slots_.end(), is_it)) refuse_prefix(text);
+  const std::uint32_t slot = slot_of(*id);
   if (verb == "fire") {
-    for (const auto& one : lives_[words[first_life + seat]].timers) {
+    for (const auto& one : node_states_[words[first_node_state + slot]].timers) {
       if (one->type_name() != timer) continue;
-      return happen(words, seat, StimulusKind::timer, alarm_of(seat, one), queue);
+      return happen(words, slot, InputKind::timer, node_timer_of(slot, one), queue);
     }
     throw Unsearchable(
         *id, "has not set the timer " + std::string(timer) + ", with which the search opens");
   }
-  constexpr std::array<std::pair<std::string_view, StimulusKind>, 4> verbs{
-      {{"crash", StimulusKind::crash},
-       {"power-loss", StimulusKind::power_loss},
-       {"restart", StimulusKind::restart},
-       {"wait", StimulusKind::wait}}};
+  constexpr std::array<std::pair<std::string_view, InputKind>, 4> verbs{
+      {{"crash", InputKind::crash},
+       {"power-loss", InputKind::power_loss},
+       {"restart", InputKind::restart},
+       {"wait", InputKind::wait}}};
   for (const auto& known : verbs) {
-    if (known.first == verb) return happen(words, seat, known.second, 0, queue);
+    if (known.first == verb) return happen(words, slot, known.second, 0, queue);
   }
-  refuse_opening(text);
+  refuse_prefix(text);
 }
 
 // "deliver n1->n2" or "lose n1->n2": the oldest message under way between the two.
@@ -155,17 +155,18 @@ void Explorer::open_link(std::string_view text, std::vector<std::uint32_t>& word
   const auto [from_name, to_name] = cut(link, "->");
   const auto from = parse_node_id(from_name);
   const auto to = parse_node_id(to_name);
-  if (!from || !to || (verb != "deliver" && verb != "lose")) refuse_opening(text);
+  if (!from || !to || (verb != "deliver" && verb != "lose")) refuse_prefix(text);
   const auto found = std::find_if(queue.begin(), queue.end(), [&](std::uint32_t one) {
-    return letters_[one].from == from && letters_[one].to == to;
+    return envelopes_[one].from == from && envelopes_[one].to == to;
   });
   if (found == queue.end()) {
     throw Unsearchable(*from, "has sent no message that the opening could " + std::string(text));
   }
-  const std::uint32_t letter = *found;
+  const std::uint32_t envelope = *found;
   queue.erase(found);
-  if (verb == "deliver" && lives_[words[first_life + letter_seats_[letter]]].is_up()) {
-    happen(words, letter_seats_[letter], StimulusKind::message, letter, queue);
+  if (verb == "deliver" &&
+      node_states_[words[first_node_state + envelope_slots_[envelope]]].is_up()) {
+    happen(words, envelope_slots_[envelope], InputKind::message, envelope, queue);
   }
 }
 
@@ -175,24 +176,24 @@ void Explorer::settle(std::string_view but, std::vector<std::uint32_t>& words,
                       std::vector<std::uint32_t>& queue) {
   std::vector<std::uint32_t> left;
   for (std::size_t i = 0; i < queue.size(); ++i) {
-    const std::uint32_t letter = queue[i];
-    const std::uint32_t seat = letter_seats_[letter];
-    if (i == settling_most) throw Unsearchable(letters_[letter].from, "never stops sending");
-    if (letters_[letter].message->type_name() == but) {
-      left.push_back(letter);
-    } else if (lives_[words[first_life + seat]].is_up()) {
-      happen(words, seat, StimulusKind::message, letter, queue);
+    const std::uint32_t envelope = queue[i];
+    const std::uint32_t slot = envelope_slots_[envelope];
+    if (i == settling_most) throw Unsearchable(envelopes_[envelope].from, "never stops sending");
+    if (envelopes_[envelope].message->type_name() == but) {
+      left.push_back(envelope);
+    } else if (node_states_[words[first_node_state + slot]].is_up()) {
+      happen(words, slot, InputKind::message, envelope, queue);
     }
   }
   queue = std::move(left);
 }
 
-void Explorer::happen(std::vector<std::uint32_t>& words, std::uint32_t seat, StimulusKind kind,
+void Explorer::happen(std::vector<std::uint32_t>& words, std::uint32_t slot, InputKind kind,
                       std::uint32_t id, std::vector<std::uint32_t>& queue) {
-  say_stimulus(kind, seats_[seat].id, Strike{});
+  say_input(kind, slots_[slot].id, MidstepCrash{});
   Choices choices;
-  const Outcome outcome = one_way(words[first_life + seat], kind, id, choices, {});
-  words[first_life + seat] = outcome.life;
+  const Outcome outcome = one_branch(words[first_node_state + slot], kind, id, choices, {});
+  words[first_node_state + slot] = outcome.node_state;
   words[monitor_word] = judged(*this, words[monitor_word], outcome.observation);
   queue.insert(queue.end(), in_order_.begin(), in_order_.end());
 }
@@ -200,78 +201,80 @@ void Explorer::happen(std::vector<std::uint32_t>& words, std::uint32_t seat, Sti
 void Explorer::take_step(std::vector<std::uint32_t>& words, std::uint32_t label) {
   const StepKind kind = kind_of(label);
   const std::uint32_t id = id_of(label);
-  telling_.begin_step();
+  path_observer_.begin_step();
   const bool is_message = kind < StepKind::fire;
-  const std::uint32_t seat = is_message               ? letter_seats_[id]
-                             : kind == StepKind::fire ? alarms_[id].seat
+  const std::uint32_t slot = is_message               ? envelope_slots_[id]
+                             : kind == StepKind::fire ? node_timers_[id].slot
                                                       : id;
-  const auto letters = words.begin() + static_cast<std::ptrdiff_t>(first_life + seats_.size());
+  const auto envelopes =
+      words.begin() + static_cast<std::ptrdiff_t>(first_node_state + slots_.size());
   if (is_message) {
-    const auto place = std::lower_bound(letters, words.end(), id);
+    const auto place = std::lower_bound(envelopes, words.end(), id);
     DSYS_ASSERT(place != words.end() && *place == id);
     if (kind != StepKind::duplicate) words.erase(place);
   }
   if (kind == StepKind::duplicate) say("the network delivers this message, and keeps a copy");
   if (kind == StepKind::lose) {
-    tell({.kind = EventKind::lose,
-          .node = letters_[id].to,
-          .peer = letters_[id].from,
-          .message = letters_[id].message.get(),
-          .text = lives_[words[first_life + seat]].is_up() ? "the network loses it"
-                                                           : "the node is down"});
+    report({.kind = EventKind::lose,
+            .node = envelopes_[id].to,
+            .peer = envelopes_[id].from,
+            .message = envelopes_[id].message.get(),
+            .text = node_states_[words[first_node_state + slot]].is_up() ? "the network loses it"
+                                                                         : "the node is down"});
     return;
   }
   const Outcome outcome =
-      take_way(words[first_life + seat], stimulus_kind(kind),
-               is_message || kind == StepKind::fire ? id : 0, variant_of(label));
-  words[first_life + seat] = outcome.life;
+      take_branch(words[first_node_state + slot], input_kind(kind),
+                  is_message || kind == StepKind::fire ? id : 0, variant_of(label));
+  words[first_node_state + slot] = outcome.node_state;
   words[monitor_word] = judged(*this, words[monitor_word], outcome.observation);
   for (std::uint32_t i = 0; i < outcome.sent_count; ++i) {
     const std::uint32_t sent = sent_[outcome.sent_begin + i];
-    const auto begin = words.begin() + static_cast<std::ptrdiff_t>(first_life + seats_.size());
+    const auto begin =
+        words.begin() + static_cast<std::ptrdiff_t>(first_node_state + slots_.size());
     words.insert(std::upper_bound(begin, words.end(), sent), sent);
   }
 }
 
-Explorer::Outcome Explorer::take_way(std::uint32_t life, StimulusKind kind, std::uint32_t id,
-                                     std::uint32_t variant) {
+Explorer::Outcome Explorer::take_branch(std::uint32_t node_state, InputKind kind, std::uint32_t id,
+                                        std::uint32_t variant) {
   Outcome taken;
   std::uint32_t number = 0;
-  for_each_way(life, kind, [&](Choices& choices, const Strike& strike) {
-    telling_.silence(number != variant);
-    say_stimulus(kind, lives_[life].id, strike);
-    const Outcome outcome = one_way(life, kind, id, choices, strike);
+  for_each_branch(node_state, kind, [&](Choices& choices, const MidstepCrash& midstep_crash) {
+    path_observer_.silence(number != variant);
+    say_input(kind, node_states_[node_state].id, midstep_crash);
+    const Outcome outcome = one_branch(node_state, kind, id, choices, midstep_crash);
     if (number++ == variant) taken = outcome;
-    return syncs_of_last_way_;
+    return syncs_of_last_branch_;
   });
-  telling_.silence(false);
+  path_observer_.silence(false);
   // A program of somebody else's may have looked at a clock.
-  const Outcomes* const known = outcomes_.find(key_of(life, kind, id));
+  const Outcomes* const known = outcomes_.find(key_of(node_state, kind, id));
   const bool is_known = known != nullptr && variant < known->count;
   const Outcome& before = is_known ? outcome_list_[known->begin + variant] : taken;
   const bool all_names = (before.observation & under_all_names) != 0;
   const std::uint32_t seen =
       all_names ? together_[before.observation & ~under_all_names][0] : before.observation;
-  const bool is_same = before.life == taken.life && seen == taken.observation;
+  const bool is_same = before.node_state == taken.node_state && seen == taken.observation;
   if (variant < number && is_same) return taken;
-  throw Unsearchable(lives_[life].id,
+  throw Unsearchable(node_states_[node_state].id,
                      "answers differently when it is given the same state and event again");
 }
 
-StimulusKind Explorer::stimulus_kind(StepKind kind) {
+InputKind Explorer::input_kind(StepKind kind) {
   switch (kind) {
     case StepKind::fire:
-      return StimulusKind::timer;
+      return InputKind::timer;
     case StepKind::crash:
-      return StimulusKind::crash;
+      return InputKind::crash;
     case StepKind::power_loss:
-      return StimulusKind::power_loss;
+      return InputKind::power_loss;
     case StepKind::restart:
-      return StimulusKind::restart;
+      return InputKind::restart;
     case StepKind::wait:
-      return StimulusKind::wait;
+      return InputKind::wait;
     default:
-      return StimulusKind::message;
+      return InputKind::message;
   }
 }
 

@@ -28,9 +28,9 @@ void Explorer::take_symmetric(const Checkers& checkers) {
   if (names.size() < 2) return;
   std::sort(names.begin(), names.end());
   const Renaming nothing(names, names);
-  for (const Seat& seat : seats_) {
-    if (seat.factory()->renamed(nothing) != nullptr) continue;
-    asymmetry_ = to_string(seat.id) + " does not show which names it keeps";
+  for (const NodeSlot& slot : slots_) {
+    if (slot.factory()->renamed(nothing) != nullptr) continue;
+    asymmetry_ = to_string(slot.id) + " does not show which names it keeps";
     return;
   }
   for (const auto& one : checkers) {
@@ -44,8 +44,8 @@ void Explorer::take_symmetric(const Checkers& checkers) {
   do {
     numbers.emplace(renamed, static_cast<std::uint32_t>(renamings_.size()));
     renamings_.emplace_back(names, renamed);
-    for (const Seat& seat : seats_) {
-      renamed_seats_.push_back(seat_of(renamings_.back().of(seat.id)));
+    for (const NodeSlot& slot : slots_) {
+      renamed_slots_.push_back(slot_of(renamings_.back().of(slot.id)));
     }
   } while (std::next_permutation(renamed.begin(), renamed.end()));
   DSYS_ASSERT(renamings_.size() <= renamings_most);
@@ -82,35 +82,35 @@ void Explorer::number_renamed(std::vector<std::uint32_t>& table, std::uint32_t n
 // Of a state under all names, the one with the smallest words takes its place: lives first, since
 // most states differ in these already. Tells which renaming led there.
 std::uint32_t Explorer::canonical(std::span<std::uint32_t> words) const {
-  const std::size_t seats = seats_.size();
+  const std::size_t slots = slots_.size();
   const auto count = static_cast<std::uint32_t>(renamings_.size());
-  using Lives = std::array<std::uint32_t, seats_most>;
-  Lives least{};
+  using NodeStates = std::array<std::uint32_t, slots_max>;
+  NodeStates least{};
   std::array<std::uint32_t, renamings_most> equal;  // NOLINT: filled as far as it is used
   std::size_t equal_count = 0;
   for (std::uint32_t i = 0; i < count; ++i) {
-    Lives lives{};
-    for (std::size_t seat = 0; seat < seats; ++seat) {
-      lives[renamed_seats_[i * seats + seat]] =
-          renamed_lives_[words[first_life + seat] * count + i];
+    NodeStates node_states{};
+    for (std::size_t slot = 0; slot < slots; ++slot) {
+      node_states[renamed_slots_[i * slots + slot]] =
+          renamed_node_states_[words[first_node_state + slot] * count + i];
     }
-    if (i > 0 && least < lives) continue;
-    if (i == 0 || lives < least) equal_count = 0;
-    least = lives;
+    if (i > 0 && least < node_states) continue;
+    if (i == 0 || node_states < least) equal_count = 0;
+    least = node_states;
     equal[equal_count++] = i;
   }
   if (equal_count == 1 && equal[0] == 0) return 0;
 
   using Rest = std::array<std::uint32_t, words_most>;  // the monitor, and the letters in order
-  const std::size_t first_letter = first_life + seats;
-  const std::size_t rest_size = 1 + words.size() - first_letter;
+  const std::size_t first_envelope = first_node_state + slots;
+  const std::size_t rest_size = 1 + words.size() - first_envelope;
   Rest best;  // NOLINT: filled as far as it is used
   Rest rest;  // NOLINT: the same
   std::uint32_t chosen = 0;
   for (std::size_t k = 0; k < equal_count; ++k) {
     rest[0] = renamed_monitors_[words[monitor_word] * count + equal[k]];
     for (std::size_t i = 1; i < rest_size; ++i) {
-      rest[i] = renamed_letters_[words[first_letter + i - 1] * count + equal[k]];
+      rest[i] = renamed_envelopes_[words[first_envelope + i - 1] * count + equal[k]];
     }
     std::sort(rest.begin() + 1, rest.begin() + rest_size);
     const bool is_less = std::lexicographical_compare(rest.begin(), rest.begin() + rest_size,
@@ -120,18 +120,18 @@ std::uint32_t Explorer::canonical(std::span<std::uint32_t> words) const {
     chosen = equal[k];
   }
   words[monitor_word] = best[0];
-  std::copy_n(least.begin(), seats, words.begin() + first_life);
+  std::copy_n(least.begin(), slots, words.begin() + first_node_state);
   std::copy_n(best.begin() + 1, rest_size - 1,
-              words.begin() + static_cast<std::ptrdiff_t>(first_letter));
+              words.begin() + static_cast<std::ptrdiff_t>(first_envelope));
   return chosen;
 }
 
-std::uint32_t Explorer::renamed_id(StimulusKind kind, std::uint32_t id, std::uint32_t renaming) {
-  if (kind == StimulusKind::message) return renamed_letters_[id * renamings_.size() + renaming];
-  if (kind != StimulusKind::timer) return id;
-  const Alarm alarm = alarms_[id];
-  return alarm_of(renamed_seats_[renaming * seats_.size() + alarm.seat],
-                  renamed(alarm.timer, renamings_[renaming]));
+std::uint32_t Explorer::renamed_id(InputKind kind, std::uint32_t id, std::uint32_t renaming) {
+  if (kind == InputKind::message) return renamed_envelopes_[id * renamings_.size() + renaming];
+  if (kind != InputKind::timer) return id;
+  const NodeTimer node_timer = node_timers_[id];
+  return node_timer_of(renamed_slots_[renaming * slots_.size() + node_timer.slot],
+                       renamed(node_timer.timer, renamings_[renaming]));
 }
 
 // The path from the beginning with the names that the nodes really have. The search knows each step
@@ -148,9 +148,9 @@ std::vector<std::uint32_t> Explorer::really(const std::vector<std::uint32_t>& pa
     std::uint32_t back = 0;
     while (one_after_other_[back * count + changed] != 0) ++back;
     const StepKind kind = kind_of(step);
-    const bool has_seat = kind > StepKind::fire;
-    const std::uint32_t id = has_seat ? renamed_seats_[back * seats_.size() + id_of(step)]
-                                      : renamed_id(stimulus_kind(kind), id_of(step), back);
+    const bool has_slot = kind > StepKind::fire;
+    const std::uint32_t id = has_slot ? renamed_slots_[back * slots_.size() + id_of(step)]
+                                      : renamed_id(input_kind(kind), id_of(step), back);
     real.push_back(label(kind, variant_of(step), id));
     if (i + 1 == path.size()) break;  // the node may fail in the last one
     take_step(words, step);
@@ -161,42 +161,44 @@ std::vector<std::uint32_t> Explorer::really(const std::vector<std::uint32_t>& pa
 
 // Asks the node what it does under other names; all must be the same but for these. What is seen is
 // kept for all names together.
-void Explorer::compare_ways(std::uint32_t life, StimulusKind kind, std::uint32_t id,
-                            Outcomes ways) {
+void Explorer::compare_branches(std::uint32_t node_state, InputKind kind, std::uint32_t id,
+                                Outcomes branches) {
   const auto count = static_cast<std::uint32_t>(renamings_.size());
-  std::vector<std::vector<std::uint32_t>> seen(ways.count);
-  for (std::uint32_t i = 0; i < ways.count; ++i) {
-    seen[i].push_back(outcome_list_[ways.begin + i].observation);
+  std::vector<std::vector<std::uint32_t>> seen(branches.count);
+  for (std::uint32_t i = 0; i < branches.count; ++i) {
+    seen[i].push_back(outcome_list_[branches.begin + i].observation);
   }
   for (std::uint32_t renaming = 1; renaming < count; ++renaming) {
-    const std::uint32_t other = renamed_lives_[life * count + renaming];
+    const std::uint32_t other = renamed_node_states_[node_state * count + renaming];
     const auto differ = [&] {
-      throw Asymmetry(to_string(lives_[other].id) + " does not do what " +
-                      to_string(lives_[life].id) + " does in its place");
+      throw Asymmetry(to_string(node_states_[other].id) + " does not do what " +
+                      to_string(node_states_[node_state].id) + " does in its place");
     };
     std::uint32_t i = 0;
-    for_each_way(other, kind, [&](Choices& choices, const Strike& strike) {
-      const Outcome outcome = one_way(other, kind, renamed_id(kind, id, renaming), choices, strike);
-      if (i == ways.count) differ();
-      const Outcome& known = outcome_list_[ways.begin + i];
+    for_each_branch(other, kind, [&](Choices& choices, const MidstepCrash& midstep_crash) {
+      const Outcome outcome =
+          one_branch(other, kind, renamed_id(kind, id, renaming), choices, midstep_crash);
+      if (i == branches.count) differ();
+      const Outcome& known = outcome_list_[branches.begin + i];
       std::vector<std::uint32_t> sent;
       sent.reserve(known.sent_count);
       for (std::uint32_t k = 0; k < known.sent_count; ++k) {
-        sent.push_back(renamed_letters_[sent_[known.sent_begin + k] * count + renaming]);
+        sent.push_back(renamed_envelopes_[sent_[known.sent_begin + k] * count + renaming]);
       }
       std::sort(sent.begin(), sent.end());
-      const bool is_same = outcome.life == renamed_lives_[known.life * count + renaming] &&
-                           outcome.cost == known.cost &&
-                           std::equal(sent.begin(), sent.end(), sent_.begin() + outcome.sent_begin,
-                                      sent_.begin() + outcome.sent_begin + outcome.sent_count);
+      const bool is_same =
+          outcome.node_state == renamed_node_states_[known.node_state * count + renaming] &&
+          outcome.cost == known.cost &&
+          std::equal(sent.begin(), sent.end(), sent_.begin() + outcome.sent_begin,
+                     sent_.begin() + outcome.sent_begin + outcome.sent_count);
       if (!is_same) differ();
       seen[i++].push_back(outcome.observation);
-      return syncs_of_last_way_;
+      return syncs_of_last_branch_;
     });
-    if (i != ways.count) differ();
+    if (i != branches.count) differ();
   }
-  for (std::uint32_t i = 0; i < ways.count; ++i) {
-    outcome_list_[ways.begin + i].observation = together(seen[i]);
+  for (std::uint32_t i = 0; i < branches.count; ++i) {
+    outcome_list_[branches.begin + i].observation = together(seen[i]);
   }
 }
 

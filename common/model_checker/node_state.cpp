@@ -20,39 +20,40 @@ std::vector<SharedValue> all_renamed(std::vector<SharedValue> values, const Rena
 
 class Happening {
  public:
-  Happening(Consequence& out, const Strike& strike, const Tell& tell)
-      : out_(out), strike_(strike), tell_(tell) {}
+  Happening(NodeTransition& out, const MidstepCrash& midstep_crash, const EventSink& report)
+      : out_(out), midstep_crash_(midstep_crash), report_(report) {}
 
   // As far as the strike lets them.
   void carry_out(const Effects& effects) {
     for (const Effect& effect : effects) {
       const bool is_sync = std::holds_alternative<Sync>(effect);
-      if (is_sync && ++out_.syncs == strike_.before_sync) {
-        return strike_down(strike_.power ? EventKind::power_loss : EventKind::crash);
+      if (is_sync && ++out_.syncs == midstep_crash_.before_sync) {
+        return crash_midstep(midstep_crash_.power ? EventKind::power_loss : EventKind::crash);
       }
       std::visit([&](const auto& one) { apply(one); }, effect);
     }
   }
 
-  void strike_down(EventKind kind) {
-    Life& life = out_.life;
-    life.node = nullptr;
-    life.timers.clear();
-    if (kind == EventKind::power_loss) life.disk.resize(life.synced);
-    tell_({.kind = kind, .node = life.id});
+  void crash_midstep(EventKind kind) {
+    NodeState& node_state = out_.node_state;
+    node_state.node = nullptr;
+    node_state.timers.clear();
+    if (kind == EventKind::power_loss) node_state.disk.resize(node_state.synced);
+    report_({.kind = kind, .node = node_state.id});
   }
 
  private:
   void apply(const Send& effect) {
-    tell_({.kind = EventKind::send,
-           .node = out_.life.id,
-           .peer = effect.to,
-           .message = effect.message.get()});
-    out_.sent.push_back({out_.life.id, effect.to, effect.message});
+    report_({.kind = EventKind::send,
+             .node = out_.node_state.id,
+             .peer = effect.to,
+             .message = effect.message.get()});
+    out_.sent.push_back({out_.node_state.id, effect.to, effect.message});
   }
   void apply(const SetTimer& effect) {
-    tell_({.kind = EventKind::set_timer, .node = out_.life.id, .timer = effect.timer.get()});
-    auto& timers = out_.life.timers;
+    report_(
+        {.kind = EventKind::set_timer, .node = out_.node_state.id, .timer = effect.timer.get()});
+    auto& timers = out_.node_state.timers;
     const bool is_set = std::any_of(timers.begin(), timers.end(),
                                     [&](const SharedValue& one) { return *one == *effect.timer; });
     if (is_set) return;
@@ -60,40 +61,42 @@ class Happening {
                   effect.timer);
   }
   void apply(const CancelTimer& effect) {
-    tell_({.kind = EventKind::cancel_timer, .node = out_.life.id, .timer = effect.timer.get()});
-    std::erase_if(out_.life.timers, [&](const SharedValue& one) { return *one == *effect.timer; });
+    report_(
+        {.kind = EventKind::cancel_timer, .node = out_.node_state.id, .timer = effect.timer.get()});
+    std::erase_if(out_.node_state.timers,
+                  [&](const SharedValue& one) { return *one == *effect.timer; });
   }
   void apply(const Write& effect) {
-    out_.life.disk.push_back(effect.record);
-    tell_({.kind = EventKind::write, .node = out_.life.id, .record = effect.record.get()});
+    out_.node_state.disk.push_back(effect.record);
+    report_({.kind = EventKind::write, .node = out_.node_state.id, .record = effect.record.get()});
   }
   void apply(const Sync& /*effect*/) {
-    out_.life.synced = out_.life.disk.size();
-    tell_({.kind = EventKind::sync, .node = out_.life.id});
+    out_.node_state.synced = out_.node_state.disk.size();
+    report_({.kind = EventKind::sync, .node = out_.node_state.id});
   }
   void apply(const Emit& effect) {
-    tell_({.kind = EventKind::emit, .node = out_.life.id, .output = effect.output.get()});
+    report_({.kind = EventKind::emit, .node = out_.node_state.id, .output = effect.output.get()});
   }
   void apply(const Note& effect) {
-    tell_({.kind = EventKind::note, .node = out_.life.id, .text = effect.text});
+    report_({.kind = EventKind::note, .node = out_.node_state.id, .text = effect.text});
   }
 
-  Consequence& out_;
-  Strike strike_;
-  const Tell& tell_;
+  NodeTransition& out_;
+  MidstepCrash midstep_crash_;
+  const EventSink& report_;
 };
 
-constexpr EventKind event_of(StimulusKind kind) {
+constexpr EventKind event_of(InputKind kind) {
   switch (kind) {
-    case StimulusKind::message:
+    case InputKind::message:
       return EventKind::deliver;
-    case StimulusKind::timer:
+    case InputKind::timer:
       return EventKind::timer;
-    case StimulusKind::start:
+    case InputKind::start:
       return EventKind::start;
-    case StimulusKind::restart:
+    case InputKind::restart:
       return EventKind::restart;
-    case StimulusKind::crash:
+    case InputKind::crash:
       return EventKind::crash;
     default:
       return EventKind::power_loss;
@@ -102,13 +105,13 @@ constexpr EventKind event_of(StimulusKind kind) {
 
 }  // namespace
 
-Letter renamed(const Letter& letter, const Renaming& names) {
-  return {.from = names.of(letter.from),
-          .to = names.of(letter.to),
-          .message = dsys::renamed(letter.message, names)};
+Envelope renamed(const Envelope& envelope, const Renaming& names) {
+  return {.from = names.of(envelope.from),
+          .to = names.of(envelope.to),
+          .message = dsys::renamed(envelope.message, names)};
 }
 
-std::string Life::bytes() const {
+std::string NodeState::bytes() const {
   std::string out = encoded(id);
   encode(out, is_up());
   if (node) node->encode_to(out);
@@ -119,54 +122,55 @@ std::string Life::bytes() const {
   return out;
 }
 
-Life renamed(const Life& life, const Renaming& names) {
-  Life other{.id = names.of(life.id),
-             .disk = all_renamed(life.disk, names),
-             .synced = life.synced,
-             .timers = all_renamed(life.timers, names),
-             .now = life.now};
-  if (life.node) other.node = life.node->renamed(names);
+NodeState renamed(const NodeState& node_state, const Renaming& names) {
+  NodeState other{.id = names.of(node_state.id),
+                  .disk = all_renamed(node_state.disk, names),
+                  .synced = node_state.synced,
+                  .timers = all_renamed(node_state.timers, names),
+                  .now = node_state.now};
+  if (node_state.node) other.node = node_state.node->renamed(names);
   std::sort(other.timers.begin(), other.timers.end(), comes_first);
   return other;
 }
 
-Consequence consequence(const Life& life, const Stimulus& stimulus, const NodeFactory& factory,
-                        const Strike& strike, Choices& choices, bool notes_wanted,
-                        const Tell& tell) {
+NodeTransition transition(const NodeState& node_state, const NodeInput& input,
+                          const NodeFactory& factory, const MidstepCrash& midstep_crash,
+                          Choices& choices, bool notes_wanted, const EventSink& report) {
   constexpr Duration long_time = 1h;
-  Consequence out{.life = life, .sent = {}};
-  if (stimulus.kind == StimulusKind::wait) {
-    out.life.now += long_time;
+  NodeTransition out{.node_state = node_state, .sent = {}};
+  if (input.kind == InputKind::wait) {
+    out.node_state.now += long_time;
     return out;
   }
-  Happening happening(out, strike, tell);
-  const EventKind kind = event_of(stimulus.kind);
+  Happening happening(out, midstep_crash, report);
+  const EventKind kind = event_of(input.kind);
   if (kind == EventKind::crash || kind == EventKind::power_loss) {
-    happening.strike_down(kind);
+    happening.crash_midstep(kind);
     return out;
   }
-  tell({.kind = kind,
-        .node = life.id,
-        .peer = stimulus.from,
-        .message = stimulus.message.get(),
-        .timer = stimulus.timer.get()});
+  report({.kind = kind,
+          .node = node_state.id,
+          .peer = input.from,
+          .message = input.message.get(),
+          .timer = input.timer.get()});
   // What the node may know; history::HandlerEnvironment is the time of a history's operation.
   const dsys::HandlerEnvironment environment{
-      .self = life.id, .now = life.now, .notes_wanted = notes_wanted};
+      .self = node_state.id, .now = node_state.now, .notes_wanted = notes_wanted};
   Random random(choices);
   Effects effects;
   AnyContext context(environment, random, effects);
   const bool begins = kind == EventKind::start || kind == EventKind::restart;
-  std::unique_ptr<Node> node = begins ? factory() : life.node->clone();
+  std::unique_ptr<Node> node = begins ? factory() : node_state.node->clone();
   if (kind == EventKind::deliver) {
-    node->on_message(context, stimulus.from, stimulus.message);
+    node->on_message(context, input.from, input.message);
   } else if (kind == EventKind::timer) {
-    std::erase_if(out.life.timers, [&](const SharedValue& one) { return *one == *stimulus.timer; });
-    node->on_timer(context, stimulus.timer);
+    std::erase_if(out.node_state.timers,
+                  [&](const SharedValue& one) { return *one == *input.timer; });
+    node->on_timer(context, input.timer);
   } else {
-    node->on_start(context, life.disk);
+    node->on_start(context, node_state.disk);
   }
-  out.life.node = std::move(node);
+  out.node_state.node = std::move(node);
   happening.carry_out(effects);
   return out;
 }

@@ -16,15 +16,15 @@
 
 namespace dsys::model_checker {
 
-struct Letter {  // a message under way
+struct Envelope {  // a message under way
   NodeId from{};
   NodeId to{};
   SharedValue message;
 };
 
-Letter renamed(const Letter& letter, const Renaming& names);
+Envelope renamed(const Envelope& envelope, const Renaming& names);
 
-struct Life {
+struct NodeState {
   NodeId id{};
   std::shared_ptr<const Node> node{};  // null while it is down; never changed, only copied
   std::vector<SharedValue> disk{};
@@ -37,13 +37,13 @@ struct Life {
 };
 
 // The node must be one that can be renamed.
-Life renamed(const Life& life, const Renaming& names);
+NodeState renamed(const NodeState& node_state, const Renaming& names);
 
-enum class StimulusKind : std::uint8_t { message, timer, start, restart, crash, power_loss, wait };
+enum class InputKind : std::uint8_t { message, timer, start, restart, crash, power_loss, wait };
 
 // Something that happens to a node.
-struct Stimulus {
-  StimulusKind kind{};
+struct NodeInput {
+  InputKind kind{};
   NodeId from{};
   SharedValue message{};
   SharedValue timer{};
@@ -51,26 +51,26 @@ struct Stimulus {
 
 // The node may be struck down between two effects; the only moments that differ are those before a
 // sync, when messages may have left that rest on what the disk does not have yet.
-struct Strike {
+struct MidstepCrash {
   std::size_t before_sync = 0;  // from 1; 0: it is not struck down
   bool power = false;
 };
 
-struct Consequence {
-  Life life;
-  std::vector<Letter> sent;
+struct NodeTransition {
+  NodeState node_state;
+  std::vector<Envelope> sent;
   std::size_t syncs = 0;  // how many there were: so many strikes are possible
 };
 
 // Called with what happens, without numbers or times.
-using Tell = std::function<void(const Event& event)>;
+using EventSink = std::function<void(const Event& event)>;
 
 // What happens to `life` under the stimulus. `factory` makes the node anew at a start. The draws of
 // its handler are those of `choices`. Throws NodeFailure.
 //
 // A wait is a long time in which nothing reaches the node, so that what it heard is long ago.
-Consequence consequence(const Life& life, const Stimulus& stimulus, const NodeFactory& factory,
-                        const Strike& strike, Choices& choices, bool notes_wanted,
-                        const Tell& tell);
+NodeTransition transition(const NodeState& node_state, const NodeInput& input,
+                          const NodeFactory& factory, const MidstepCrash& midstep_crash,
+                          Choices& choices, bool notes_wanted, const EventSink& report);
 
 }  // namespace dsys::model_checker

@@ -9,13 +9,13 @@
 namespace dsys::model_checker {
 
 // By itself it tells nobody. The time of an event is the number of its step, in milliseconds.
-class Telling {
+class PathObserver {
  public:
-  Telling() = default;
-  explicit Telling(Observer& observer) : observer_(&observer) {}
+  PathObserver() = default;
+  explicit PathObserver(Observer& observer) : observer_(&observer) {}
 
   bool is_on() const { return observer_ != nullptr && !is_silent_; }
-  void tell(Event event) {
+  void report(Event event) {
     if (!is_on()) return;
     event.number = ++number_;
     event.time = std::chrono::milliseconds{step_};
@@ -33,15 +33,15 @@ class Telling {
 };
 
 // Ends a telling when it goes, also if a program fails on the way.
-class ToldUntilHere {
+class ScopedPathObserver {
  public:
-  explicit ToldUntilHere(Telling& telling) : telling_(telling) {}
-  ToldUntilHere(const ToldUntilHere&) = delete;
-  ToldUntilHere& operator=(const ToldUntilHere&) = delete;
-  ~ToldUntilHere() { telling_ = {}; }
+  explicit ScopedPathObserver(PathObserver& path_observer) : path_observer_(path_observer) {}
+  ScopedPathObserver(const ScopedPathObserver&) = delete;
+  ScopedPathObserver& operator=(const ScopedPathObserver&) = delete;
+  ~ScopedPathObserver() { path_observer_ = {}; }
 
  private:
-  Telling& telling_;
+  PathObserver& path_observer_;
 };
 
 }  // namespace dsys::model_checker

@@ -8,24 +8,24 @@
 
 namespace dsys::model_checker {
 
-struct SavedWay {
+struct SavedCounterexample {
   std::string problem;
   std::string exploration;
-  std::optional<std::string> opening;  // a file of version 1 has none
+  std::optional<std::string> prefix;  // a file of version 1 has none
   std::string implementation;
   std::vector<std::string> steps;
 };
 
-void save_way(const std::string& file, const SavedWay& way);
+void save_counterexample(const std::string& file, const SavedCounterexample& counterexample);
 
 // Throws UsageError if the file is unreadable or malformed. The message does not name the file.
-SavedWay read_way(const std::string& file);
+SavedCounterexample read_counterexample(const std::string& file);
 
 // A version 1 file does not store its opening. Returns the openings that its exploration had in
 // earlier releases, without the current one.
-std::vector<std::string_view> former_openings_of(const SavedWay& way);
+std::vector<std::string_view> former_prefixes_of(const SavedCounterexample& counterexample);
 
 // Whether the problem's nodes have changed since the first version 1 files were written.
-bool has_changed_nodes(const SavedWay& way);
+bool has_changed_nodes(const SavedCounterexample& counterexample);
 
 }  // namespace dsys::model_checker

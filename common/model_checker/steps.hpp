@@ -19,7 +19,7 @@ enum class StepKind : std::uint8_t {
   wait
 };
 
-struct Step {
+struct PathStep {
   StepKind kind{};
   NodeId node{};  // where it happens
   NodeId from{};  // of a message
@@ -28,7 +28,7 @@ struct Step {
   std::uint32_t variant = 0;  // which of the ways that the event may go: choices, and strikes
 };
 
-inline bool is_same(const Step& left, const Step& right) {
+inline bool is_same(const PathStep& left, const PathStep& right) {
   const auto equal = [](const AnyValue* one, const AnyValue* other) {
     return one == nullptr || other == nullptr ? one == other : *one == *other;
   };

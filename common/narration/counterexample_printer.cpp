@@ -22,7 +22,7 @@ namespace dsys::narration {
 namespace {
 
 // Of the reference's way, this many lines are shown after the two part.
-constexpr std::size_t reference_way_lines_max = 12;
+constexpr std::size_t reference_path_lines_max = 12;
 // And of the flaw's, of the step where they part.
 constexpr std::size_t flawed_step_lines_max = 4;
 
@@ -103,12 +103,12 @@ void print_exploration(const model_checker::Exploration& exploration, std::strin
                        terminal::Terminal& terminal) {
   terminal.paragraph(fmt::format("Search {}: {}.", exploration.name, exploration.title));
   terminal.paragraph(fmt::format("{}; {}.", counted(exploration.nodes, "node"), bounds));
-  if (!exploration.opening.empty()) {
-    terminal.paragraph(fmt::format("Opening: {}.", printable(exploration.opening_text())));
+  if (!exploration.prefix.empty()) {
+    terminal.paragraph(fmt::format("Opening: {}.", printable(exploration.prefix_text())));
   }
 }
 
-void print_way(const problem::Path& path, terminal::Terminal& terminal) {
+void print_counterexample(const problem::Path& path, terminal::Terminal& terminal) {
   const Time last = path.entries.empty() ? Time{} : path.entries.back().time;
   for (const trace::Entry& entry : path.entries) {
     // What the last step sends is often what breaks.
@@ -121,7 +121,7 @@ std::string at_step(const properties::Verdict& verdict) {
   return fmt::format("at step {}", verdict.time / 1ms);
 }
 
-void print_end_of_way(const problem::Path& path, terminal::Terminal& terminal) {
+void print_end_of_path(const problem::Path& path, terminal::Terminal& terminal) {
   if (path.broken) print_broken(*path.broken, at_step(*path.broken), terminal);
   if (path.failure) print_failure(*path.failure, terminal);
 }
@@ -150,16 +150,16 @@ void print_step(EntryList::const_iterator begin, EntryList::const_iterator end,
 
 // From where it parts from the flaw to its end, which is what counts: if it is long, it is
 // shortened before that.
-void print_rest_of_way(EntryList::const_iterator begin, EntryList::const_iterator end,
-                       terminal::Terminal& terminal) {
+void print_rest_of_path(EntryList::const_iterator begin, EntryList::const_iterator end,
+                        terminal::Terminal& terminal) {
   std::vector<const trace::Entry*> told;
   for (auto entry = begin; entry != end; ++entry) {
     const bool is_parting = entry->time == begin->time;
     if (is_parting ? tells_or_stores(*entry) : tells(*entry)) told.push_back(&*entry);
   }
   const std::size_t cut =
-      told.size() <= reference_way_lines_max ? 0 : told.size() - reference_way_lines_max;
-  const std::size_t head = cut == 0 ? told.size() : reference_way_lines_max / 2;
+      told.size() <= reference_path_lines_max ? 0 : told.size() - reference_path_lines_max;
+  const std::size_t head = cut == 0 ? told.size() : reference_path_lines_max / 2;
   for (std::size_t i = 0; i < told.size(); ++i) {
     if (i == head) {
       terminal.line(terminal.styled(terminal::Style::faint,
@@ -188,9 +188,9 @@ void print_parting(EntryList::const_iterator reference, EntryList::const_iterato
 
 }  // namespace
 
-void print_reference_way(const problem::Problem& problem,
-                         const model_checker::Exploration& exploration, const problem::Path& flawed,
-                         terminal::Terminal& terminal) {
+void print_reference_path(const problem::Problem& problem,
+                          const model_checker::Exploration& exploration,
+                          const problem::Path& flawed, terminal::Terminal& terminal) {
   const problem::Path path = problem.retrace(
       {.exploration = std::string(exploration.name), .leaves_out = true}, flawed.steps);
   const auto [own, other] = std::mismatch(path.entries.begin(), path.entries.end(),
@@ -200,7 +200,7 @@ void print_reference_way(const problem::Problem& problem,
   if (own != path.entries.end()) {
     print_parting(own, other, flawed.entries.end(), terminal);
   }
-  print_rest_of_way(own, path.entries.end(), terminal);
+  print_rest_of_path(own, path.entries.end(), terminal);
   if (!path.impossible)
     return terminal.line("The reference takes the same steps, and no guarantee breaks.");
   terminal.paragraph(

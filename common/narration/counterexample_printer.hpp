@@ -29,16 +29,16 @@ void print_exploration(const model_checker::Exploration& exploration, std::strin
                        terminal::Terminal& terminal);
 
 // Step by step, with the messages.
-void print_way(const problem::Path& path, terminal::Terminal& terminal);
+void print_counterexample(const problem::Path& path, terminal::Terminal& terminal);
 
 // What breaks at the end of a way: a property "at step 7", or the node itself.
 std::string at_step(const properties::Verdict& verdict);
-void print_end_of_way(const problem::Path& path, terminal::Terminal& terminal);
+void print_end_of_path(const problem::Path& path, terminal::Terminal& terminal);
 
 // How far the reference can go the same way.
-void print_reference_way(const problem::Problem& problem,
-                         const model_checker::Exploration& exploration, const problem::Path& flawed,
-                         terminal::Terminal& terminal);
+void print_reference_path(const problem::Problem& problem,
+                          const model_checker::Exploration& exploration,
+                          const problem::Path& flawed, terminal::Terminal& terminal);
 
 // An object that describes the search and its outcome. Callers merge it into their documents.
 Json exploration_members(const model_checker::Exploration& exploration,

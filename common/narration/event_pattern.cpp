@@ -17,29 +17,30 @@
 namespace dsys::narration {
 namespace {
 
-struct Deed {
+struct Action {
   std::string_view word;
   EventKind kind;
   TypeList ProtocolTypes::*type_list = nullptr;
 };
 
-constexpr std::array<Deed, 12> deeds{{{"sends", EventKind::send, &ProtocolTypes::messages},
-                                      {"receives", EventKind::deliver, &ProtocolTypes::messages},
-                                      {"loses", EventKind::lose, &ProtocolTypes::messages},
-                                      {"emits", EventKind::emit, &ProtocolTypes::outputs},
-                                      {"fires", EventKind::timer, &ProtocolTypes::timers},
-                                      {"sets", EventKind::set_timer, &ProtocolTypes::timers},
-                                      {"writes", EventKind::write, &ProtocolTypes::records},
-                                      {"syncs", EventKind::sync},
-                                      {"crashes", EventKind::crash},
-                                      {"restarts", EventKind::restart},
-                                      {"says", EventKind::note},
-                                      {"world", EventKind::fault}}};
+constexpr std::array<Action, 12> actions{
+    {{"sends", EventKind::send, &ProtocolTypes::messages},
+     {"receives", EventKind::deliver, &ProtocolTypes::messages},
+     {"loses", EventKind::lose, &ProtocolTypes::messages},
+     {"emits", EventKind::emit, &ProtocolTypes::outputs},
+     {"fires", EventKind::timer, &ProtocolTypes::timers},
+     {"sets", EventKind::set_timer, &ProtocolTypes::timers},
+     {"writes", EventKind::write, &ProtocolTypes::records},
+     {"syncs", EventKind::sync},
+     {"crashes", EventKind::crash},
+     {"restarts", EventKind::restart},
+     {"says", EventKind::note},
+     {"world", EventKind::fault}}};
 
-const Deed* deed_named(std::string_view word) {
-  const auto* const found =
-      std::find_if(deeds.begin(), deeds.end(), [&](const Deed& one) { return one.word == word; });
-  return found == deeds.end() ? nullptr : found;
+const Action* action_named(std::string_view word) {
+  const auto* const found = std::find_if(actions.begin(), actions.end(),
+                                         [&](const Action& one) { return one.word == word; });
+  return found == actions.end() ? nullptr : found;
 }
 
 bool is_node_word(std::string_view word) {
@@ -58,28 +59,28 @@ const Type& without_option(const Type& type) {
 }
 
 // The fields that lead to one of that name: the struct's own go before those further inside.
-std::vector<const Field*> way_to(std::string_view name, const Type& type) {
+std::vector<const Field*> chain_to(std::string_view name, const Type& type) {
   for (const Field& field : type.fields) {
     if (field.name == name) return {&field};
   }
   for (const Field& field : type.fields) {
-    std::vector<const Field*> way = way_to(name, without_option(*field.type));
-    if (way.empty()) continue;
-    way.insert(way.begin(), &field);
-    return way;
+    std::vector<const Field*> chain = chain_to(name, without_option(*field.type));
+    if (chain.empty()) continue;
+    chain.insert(chain.begin(), &field);
+    return chain;
   }
   return {};
 }
 
 // Of `row.version`; empty if there is no such field.
-std::vector<const Field*> way_along(std::string_view path, const Type& type) {
-  std::vector<const Field*> way;
+std::vector<const Field*> chain_along(std::string_view path, const Type& type) {
+  std::vector<const Field*> chain;
   for (const std::string_view name : pieces_between(path, '.')) {
-    const auto further = way_to(name, way.empty() ? type : without_option(*way.back()->type));
+    const auto further = chain_to(name, chain.empty() ? type : without_option(*chain.back()->type));
     if (further.empty()) return {};
-    way.insert(way.end(), further.begin(), further.end());
+    chain.insert(chain.end(), further.begin(), further.end());
   }
-  return way;
+  return chain;
 }
 
 std::string value_words(JsonView value, const Type& declared) {
@@ -120,17 +121,17 @@ Pattern::Pattern(std::string_view text, const ProtocolTypes& protocol) {
     node_ = word;
     word = take_until(text, ' ');
   }
-  const Deed* const deed = deed_named(word);
-  if (deed == nullptr) {
+  const Action* const action = action_named(word);
+  if (action == nullptr) {
     throw UsageError(fmt::format("{} is no node, and nothing that a node does; {}", in_quotes(word),
-                                 right_name(word, names_of(deeds, &Deed::word))));
+                                 right_name(word, names_of(actions, &Action::word))));
   }
-  kind_ = deed->kind;
+  kind_ = action->kind;
   if (kind_ == EventKind::note || kind_ == EventKind::fault) {
     words_ = text;
     return;
   }
-  if (deed->type_list != nullptr) take_type(take_until(text, ' '), protocol);
+  if (action->type_list != nullptr) take_type(take_until(text, ' '), protocol);
   while (!text.empty()) {
     word = take_until(text, ' ');
     if (word != "to" && word != "from") {
@@ -143,15 +144,15 @@ Pattern::Pattern(std::string_view text, const ProtocolTypes& protocol) {
 
 void Pattern::take_type(std::string_view name, const ProtocolTypes& protocol) {
   if (name == "*") return;
-  const auto* const deed =
-      std::find_if(deeds.begin(), deeds.end(), [&](const Deed& one) { return one.kind == kind_; });
+  const auto* const action = std::find_if(actions.begin(), actions.end(),
+                                          [&](const Action& one) { return one.kind == kind_; });
   std::vector<std::string_view> names;
-  for (const Type* const type : (protocol.*deed->type_list).types) {
+  for (const Type* const type : (protocol.*action->type_list).types) {
     if (type->name == name) type_ = type;
     names.push_back(type->name);
   }
   if (type_ != nullptr) return;
-  throw UsageError(fmt::format("{} {}: there is no such type; {}", deed->word, in_quotes(name),
+  throw UsageError(fmt::format("{} {}: there is no such type; {}", action->word, in_quotes(name),
                                right_name(name, names)));
 }
 
@@ -175,7 +176,7 @@ void Pattern::check_has(std::string_view what) const {
   if (type_ == nullptr || type_->fields.empty()) {
     throw UsageError(fmt::format("{}: must be time, node, peer or text", in_quotes(what)));
   }
-  if (!way_along(path_in(what), *type_).empty()) return;
+  if (!chain_along(path_in(what), *type_).empty()) return;
   throw UsageError(fmt::format("{} has no field {}; {}", type_->name, in_quotes(what),
                                right_name(what, names_of(type_->fields, &Field::name))));
 }
@@ -187,13 +188,13 @@ std::string Pattern::told(std::string_view what, const trace::Entry& entry) cons
   if (what == "text") return entry.fields;
   JsonReader reader(Syntax::json);
   if (reader.read(entry.json, true) != JsonReader::Found::whole) return "none";
-  const std::vector<const Field*> way = way_along(path_in(what), *type_);
+  const std::vector<const Field*> chain = chain_along(path_in(what), *type_);
   std::optional<JsonView> value = reader.view();
-  for (const Field* const field : way) {
+  for (const Field* const field : chain) {
     if (value) value = value->member(field->name);
   }
   if (what.ends_with('#')) return std::to_string(value ? value->size() : 0);
-  return value ? value_words(*value, *way.back()->type) : "none";
+  return value ? value_words(*value, *chain.back()->type) : "none";
 }
 
 bool Pattern::holds(const Condition& condition, const trace::Entry& entry) const {

@@ -26,11 +26,11 @@ void play_search(const problem::Problem& problem, const Plot& plot, unsigned job
   story.search = find_exploration(problem, name);
   story.explored = problem.explore(
       {.exploration = name, .variant = std::string(plot.flaw->id), .limits = {.jobs = jobs}});
-  const problem::Path& way = story.explored.path;
-  problem::Path reference = problem.retrace({.exploration = name, .leaves_out = true}, way.steps);
-  story.entries = way.entries;
+  const problem::Path& path = story.explored.path;
+  problem::Path reference = problem.retrace({.exploration = name, .leaves_out = true}, path.steps);
+  story.entries = path.entries;
   story.reference_entries = std::move(reference.entries);
-  story.verdict = way.broken.value_or(properties::Verdict{});
+  story.verdict = path.broken.value_or(properties::Verdict{});
   story.reference_holds = !reference.broken && !reference.failure;
 }
 

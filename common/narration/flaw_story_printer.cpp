@@ -69,7 +69,7 @@ bool print_told_lanes(const narration::FlawStory& told, LaneChoice choice,
   for (const trace::Entry& entry : told.entries) nodes.insert(entry.node);
   nodes.erase(NodeId{});
   auto lanes = Lanes::begin(choice, TraceForm::story,
-                            Lanes::cast_of({nodes.begin(), nodes.end()}, beats), terminal);
+                            Lanes::topology_of({nodes.begin(), nodes.end()}, beats), terminal);
   if (!lanes) return false;
   for (const trace::Entry& entry : told.entries) {
     if (entry.number < beats.front().entry.number) lanes->pass(entry);

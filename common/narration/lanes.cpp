@@ -163,7 +163,7 @@ std::optional<Lanes> Lanes::begin(LaneChoice choice, TraceForm form, std::vector
   return lanes;
 }
 
-std::vector<NodeId> Lanes::cast_of(std::vector<NodeId> nodes, std::span<const Beat> story) {
+std::vector<NodeId> Lanes::topology_of(std::vector<NodeId> nodes, std::span<const Beat> story) {
   std::set<NodeId> told;
   for (const Beat& one : story) {
     told.insert(one.entry.node);

@@ -57,7 +57,7 @@ class Lanes {
                                     terminal::Terminal& terminal);
 
   // Of these nodes the ones under test, and those of whom the story tells.
-  static std::vector<NodeId> cast_of(std::vector<NodeId> nodes, std::span<const Beat> story);
+  static std::vector<NodeId> topology_of(std::vector<NodeId> nodes, std::span<const Beat> story);
 
   // Nothing for a send, whose arrow is drawn when it arrives.
   void print(const Beat& beat);

@@ -20,30 +20,31 @@ namespace dsys::node_protocol {
 
 // --- A talk ---
 
-Talk::Talk(const Player& player, const ProtocolTypes& protocol, const Introduction& introduction)
-    : player_(player), protocol_(protocol), self_(introduction.self) {
+NodeSession::NodeSession(const NodeProgram& node_program, const ProtocolTypes& protocol,
+                         const Introduction& introduction)
+    : node_program_(node_program), protocol_(protocol), self_(introduction.self) {
   const std::string line = init_line(introduction);
-  const auto hash_seed = static_cast<unsigned>(introduction.life % hash_seeds);
-  program_ = player.idle->take(hash_seed);
+  const auto hash_seed = static_cast<unsigned>(introduction.incarnation % hash_seeds);
+  program_ = node_program.idle->take(hash_seed);
   if (program_ != nullptr && lives_on(line)) return;
   guarded(line, [&] {
-    program_ = std::make_unique<Program>(player.command, player.limits, hash_seed);
+    program_ = std::make_unique<Program>(node_program.command, node_program.limits, hash_seed);
     begin(line);
   });
 }
 
-Talk::~Talk() {
+NodeSession::~NodeSession() {
   if (!renews_) return;
   try {
     ask_for_nothing(end_line);
-    player_.idle->put(std::move(program_));
+    node_program_.idle->put(std::move(program_));
   } catch (const std::exception&) {
     return;  // the next life has a new one
   }
 }
 
 // What is printed for a reader is the most frequent slip.
-JsonView Talk::answer_to(std::string_view line) {
+JsonView NodeSession::answer_to(std::string_view line) {
   const std::string_view answer = program_->ask(line);
   try {
     const JsonView whole = answers_.read(answer);
@@ -57,20 +58,20 @@ JsonView Talk::answer_to(std::string_view line) {
   return answers_.read(sifted_);
 }
 
-bool Talk::sift(std::string_view answer) {
+bool NodeSession::sift(std::string_view answer) {
   std::optional<SiftedAnswer> sifted = sifted_answer(answer);
   if (!sifted) return false;
   sifted_ = std::move(sifted->line);
-  if (player_.on_remark == nullptr) return true;
-  for (const std::string& remark : sifted->remarks) player_.on_remark(remark);
+  if (node_program_.on_remark == nullptr) return true;
+  for (const std::string& remark : sifted->remarks) node_program_.on_remark(remark);
   return true;
 }
 
-JsonView Talk::ask(const std::string& line, Effects& effects) {
+JsonView NodeSession::ask(const std::string& line, Effects& effects) {
   std::optional<JsonView> answer;
   guarded(line, [&] {
     answer = answer_to(line);
-    read_effects(*answer, protocol_, player_.vocabulary, effects);
+    read_effects(*answer, protocol_, node_program_.vocabulary, effects);
   });
   for (const Effect& effect : effects) {
     const auto* const sent = std::get_if<Send>(&effect);
@@ -80,7 +81,7 @@ JsonView Talk::ask(const std::string& line, Effects& effects) {
 }
 
 template <typename Exchange>
-void Talk::guarded(const std::string& line, Exchange&& exchange) {
+void NodeSession::guarded(const std::string& line, Exchange&& exchange) {
   try {
     exchange();
   } catch (const ProgramError& error) {
@@ -90,19 +91,19 @@ void Talk::guarded(const std::string& line, Exchange&& exchange) {
   }
 }
 
-void Talk::fail(const std::string& what, const std::string& line, bool out_of_time) {
+void NodeSession::fail(const std::string& what, const std::string& line, bool out_of_time) {
   renews_ = false;
   throw NodeFailure(self_, what, line, program_ ? printable(program_->last_words()) : "",
                     out_of_time);
 }
 
-void Talk::begin(const std::string& line) {
+void NodeSession::begin(const std::string& line) {
   const auto renews = ask_for_nothing(line).member("renews");
   renews_ = renews && renews->is_true();
 }
 
 // Whether a process that was idle could begin; it may have died meanwhile.
-bool Talk::lives_on(const std::string& line) {
+bool NodeSession::lives_on(const std::string& line) {
   try {
     begin(line);
   } catch (const std::exception&) {
@@ -112,7 +113,7 @@ bool Talk::lives_on(const std::string& line) {
 }
 
 // An answer without effects.
-JsonView Talk::ask_for_nothing(std::string_view line) {
+JsonView NodeSession::ask_for_nothing(std::string_view line) {
   const JsonView answer = answer_to(line);
   if (effects_in(answer).size() > 0) {
     throw BadValue("must have no effects: init and end ask for none");
@@ -162,31 +163,32 @@ class Bulk {
 // What the programs of one run share.
 struct Company {
   std::vector<NodeId> nodes;
-  std::optional<std::uint64_t> life;  // the latest; the first follows from the seed of the run
-  std::uint64_t answered = 0;         // bytes
-  Duration waited{};                  // for answers
-  Bulk bulk;                          // of the answers beyond half of what is allowed
+  std::optional<std::uint64_t>
+      incarnation;             // the latest; the first follows from the seed of the run
+  std::uint64_t answered = 0;  // bytes
+  Duration waited{};           // for answers
+  Bulk bulk;                   // of the answers beyond half of what is allowed
 };
 
 class ProcessNode final : public Node {
  public:
-  ProcessNode(std::shared_ptr<const Player> player, const ProtocolTypes& protocol,
+  ProcessNode(std::shared_ptr<const NodeProgram> node_program, const ProtocolTypes& protocol,
               std::shared_ptr<Company> company, std::string config)
-      : player_(std::move(player)),
+      : node_program_(std::move(node_program)),
         protocol_(protocol),
         company_(std::move(company)),
         config_(std::move(config)) {}
 
   void on_start(AnyContext& context, std::span<const SharedValue> disk) override {
-    company_->life = company_->life ? *company_->life + 1 : context.seed();
-    talk_.emplace(*player_, protocol_,
-                  Introduction{.self = context.self(),
-                               .nodes = company_->nodes,
-                               .role = player_->role,
-                               .config = config_,
-                               .seed = context.seed(),
-                               .wall_clock = context.wall_clock(),
-                               .life = *company_->life});
+    company_->incarnation = company_->incarnation ? *company_->incarnation + 1 : context.seed();
+    session_.emplace(*node_program_, protocol_,
+                     Introduction{.self = context.self(),
+                                  .nodes = company_->nodes,
+                                  .role = node_program_->role,
+                                  .config = config_,
+                                  .seed = context.seed(),
+                                  .wall_clock = context.wall_clock(),
+                                  .incarnation = *company_->incarnation});
     ask(context, start_line(context, disk));
   }
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override {
@@ -199,46 +201,47 @@ class ProcessNode final : public Node {
  private:
   // What is asked for stays in our memory, and each answer may take its time: both have an end.
   void ask(AnyContext& context, const std::string& line) {
-    const JsonView answer = talk_->ask(line, context.effects());
-    const Program::Effort effort = talk_->effort();
+    const JsonView answer = session_->ask(line, context.effects());
+    const Program::Effort effort = session_->effort();
     company_->answered += effort.size;
     company_->waited += effort.time;
-    const Limits& limits = player_->limits;
+    const Limits& limits = node_program_->limits;
     const auto seconds = static_cast<std::uint64_t>(context.now() / 1s);
     const std::uint64_t allowed = limits.run_size_max + seconds * limits.run_size_growth;
     if (company_->answered > allowed / 2) company_->bulk.add(answer);
     if (company_->answered > allowed) {
-      talk_->fail(fmt::format("answers too much: {} MB in the first {} of this run{}",
-                              company_->answered / 1'000'000, to_string(context.now()),
-                              company_->bulk.text()),
-                  line);
+      session_->fail(fmt::format("answers too much: {} MB in the first {} of this run{}",
+                                 company_->answered / 1'000'000, to_string(context.now()),
+                                 company_->bulk.text()),
+                     line);
     }
     if (company_->waited > limits.run_time) {
-      talk_->fail(fmt::format("is too slow: its answers have taken more than {} in this run",
-                              to_string(limits.run_time)),
-                  line, true);
+      session_->fail(fmt::format("is too slow: its answers have taken more than {} in this run",
+                                 to_string(limits.run_time)),
+                     line, true);
     }
   }
 
-  std::shared_ptr<const Player> player_;
+  std::shared_ptr<const NodeProgram> node_program_;
   const ProtocolTypes& protocol_;
   std::shared_ptr<Company> company_;
   std::string config_;
-  std::optional<Talk> talk_;
+  std::optional<NodeSession> session_;
 };
 
 }  // namespace
 
-Implementation process_implementation(std::shared_ptr<const Player> player,
+Implementation process_implementation(std::shared_ptr<const NodeProgram> node_program,
                                       const ProtocolTypes& protocol) {
-  return Implementation(
-      [player = std::move(player), &protocol, company = std::make_shared<Company>()](
-          NodeId self, const Value& config) -> NodeFactory {
-        company->nodes.push_back(self);
-        return [player, &protocol, company, text = fields_json(config)]() -> std::unique_ptr<Node> {
-          return std::make_unique<ProcessNode>(player, protocol, company, text);
+  return Implementation([node_program = std::move(node_program), &protocol,
+                         company = std::make_shared<Company>()](
+                            NodeId self, const Value& config) -> NodeFactory {
+    company->nodes.push_back(self);
+    return
+        [node_program, &protocol, company, text = fields_json(config)]() -> std::unique_ptr<Node> {
+          return std::make_unique<ProcessNode>(node_program, protocol, company, text);
         };
-      });
+  });
 }
 
 }  // namespace dsys::node_protocol

@@ -15,16 +15,17 @@
 namespace dsys::node_protocol {
 
 // The talk with one process that plays a node. Whatever goes wrong in it is a NodeFailure.
-class Talk {
+class NodeSession {
  public:
   // Takes a process, a new one if none is idle, and introduces it to its part. The player must live
   // as long.
-  Talk(const Player& player, const ProtocolTypes& protocol, const Introduction& introduction);
-  Talk(const Talk&) = delete;
-  Talk& operator=(const Talk&) = delete;
+  NodeSession(const NodeProgram& node_program, const ProtocolTypes& protocol,
+              const Introduction& introduction);
+  NodeSession(const NodeSession&) = delete;
+  NodeSession& operator=(const NodeSession&) = delete;
 
   // Kills the process, unless it forgets this life and waits for another one.
-  ~Talk();
+  ~NodeSession();
 
   // Gives it an event, and appends what it asks for. Returns its whole answer, good until the next
   // question.
@@ -45,7 +46,7 @@ class Talk {
   bool sift(std::string_view answer);
   JsonView ask_for_nothing(std::string_view line);
 
-  const Player& player_;
+  const NodeProgram& node_program_;
   const ProtocolTypes& protocol_;
   NodeId self_;
   std::unique_ptr<Program> program_;
@@ -56,7 +57,7 @@ class Talk {
 
 // Makes nodes that are played by a program. The names of all of them gather while the cast of one
 // run is made; the programs start only after that. So: one of these for each run.
-Implementation process_implementation(std::shared_ptr<const Player> player,
+Implementation process_implementation(std::shared_ptr<const NodeProgram> node_program,
                                       const ProtocolTypes& protocol);
 
 }  // namespace dsys::node_protocol

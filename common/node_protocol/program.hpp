@@ -146,7 +146,7 @@ class IdlePrograms {
 };
 
 // A program that plays nodes, and as what.
-struct Player {
+struct NodeProgram {
   Command command;
   std::string role;
   Limits limits;

@@ -5,7 +5,7 @@
 // and equal exactly when the states are. States are compared as JSON with its members in order.
 //
 // What the program keeps outside its state, a search mixes up. So a way that a search has found is
-// gone once more by processes that each live from a start to a crash (see confirm_way).
+// gone once more by processes that each live from a start to a crash (see confirm_path).
 #pragma once
 
 #include "common/node_protocol/process_node.hpp"
@@ -22,13 +22,13 @@
 namespace dsys::node_protocol {
 
 // One process and the states in which it has been. Asked by one thread at a time.
-class Seat {
+class StatefulProcess {
  public:
   using Names = std::vector<NodeId>;
 
-  Seat(std::shared_ptr<const Player> player, const ProtocolTypes& protocol,
-       std::shared_ptr<const Names> nodes, std::string config)
-      : player_(std::move(player)),
+  StatefulProcess(std::shared_ptr<const NodeProgram> node_program, const ProtocolTypes& protocol,
+                  std::shared_ptr<const Names> nodes, std::string config)
+      : node_program_(std::move(node_program)),
         protocol_(protocol),
         nodes_(std::move(nodes)),
         config_(std::move(config)) {}
@@ -40,51 +40,51 @@ class Seat {
   const std::string& text_of(std::uint32_t state) const { return *texts_[state]; }
 
   // From now on, what is asked is one way from its beginning.
-  void begin_way();
+  void begin_path();
 
   // Throws Unsearchable unless processes that live from a start to a crash, each put only into the
   // state in which it is, answer on this way as the one did that is put back into any; and unless
   // who fails at its end also fails if nobody asks for states.
-  void confirm_way() const;
+  void confirm_path() const;
 
  private:
   // An event of a way, without the state in which it comes.
-  struct Told {
+  struct PathEvent {
     std::string line;
     std::optional<std::uint32_t> state;    // none: a start
     std::optional<std::string> effects{};  // of its answer; none: the program failed
   };
 
-  struct Talked {
+  struct ReplayResult {
     bool is_same = true;  // as on the way
     std::optional<NodeFailure> failure{};
   };
-  Talked talk_along(bool wants_state) const;
+  ReplayResult replay_path(bool wants_state) const;
   void introduce(const AnyContext& context);
   void renew();
-  Told& tell(const std::string& line, std::optional<std::uint32_t> state);
+  PathEvent& tell(const std::string& line, std::optional<std::uint32_t> state);
   std::uint32_t number_of(std::string text, const std::string& line);
 
-  std::shared_ptr<const Player> player_;
+  std::shared_ptr<const NodeProgram> node_program_;
   const ProtocolTypes& protocol_;
   std::shared_ptr<const Names> nodes_;
   std::string config_;
   Introduction introduction_;
-  std::optional<Talk> talk_;
-  std::vector<Told> origins_;  // of each state, until a process fails
+  std::optional<NodeSession> session_;
+  std::vector<PathEvent> origins_;  // of each state, until a process fails
   bool has_failed_ = false;
-  std::vector<Told> way_;
+  std::vector<PathEvent> path_;
   bool is_told_ = false;
   std::unordered_map<std::string, std::uint32_t> numbers_;
   std::deque<const std::string*> texts_;  // a map's keys stay where they are
   std::uint64_t size_ = 0;                // of all texts
 };
 
-using Seats = std::vector<std::shared_ptr<Seat>>;
+using StatefulProcesses = std::vector<std::shared_ptr<StatefulProcess>>;
 
 // Makes nodes that are played by a program and can be explored: one of these for each search, as
 // with process_implementation. Their seats come to `seats`, which must live as long.
-Implementation stateful_implementation(std::shared_ptr<const Player> player,
-                                       const ProtocolTypes& protocol, Seats& seats);
+Implementation stateful_implementation(std::shared_ptr<const NodeProgram> node_program,
+                                       const ProtocolTypes& protocol, StatefulProcesses& processes);
 
 }  // namespace dsys::node_protocol

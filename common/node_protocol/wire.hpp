@@ -25,8 +25,8 @@ struct Introduction {
   std::string config;  // JSON
   std::uint64_t seed = 0;
   WallTime wall_clock{};
-  std::uint64_t life = 0;    // those of one run follow each other; the hash seed comes from it
-  bool wants_state = false;  // it is explored: its answers carry its state
+  std::uint64_t incarnation = 0;  // those of one run follow each other; the hash seed comes from it
+  bool wants_state = false;       // it is explored: its answers carry its state
 };
 
 std::string init_line(const Introduction& introduction);

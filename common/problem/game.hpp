@@ -11,12 +11,12 @@
 
 namespace dsys::problem {
 
-class Expedition;
+class ModelCheck;
 
 struct Move {
-  std::uint32_t label = 0;   // of this game only
-  model_checker::Step step;  // points into the game
-  std::string json;          // as in a Path: the same in every game
+  std::uint32_t label = 0;       // of this game only
+  model_checker::PathStep step;  // points into the game
+  std::string json;              // as in a Path: the same in every game
 };
 using Moves = std::vector<Move>;
 
@@ -31,17 +31,17 @@ class Game {
 
   // The steps behind `way`, at whose end no node may have failed: of the kinds that the search has,
   // however many of them the way has taken.
-  Moves moves_behind(const Moves& way);
+  Moves moves_behind(const Moves& schedule);
 
   // Adds the step, given as JSON. False if it cannot be taken there.
-  bool extend(Moves& way, const std::string& step);
+  bool extend(Moves& schedule, const std::string& step);
 
   // The opening and the way, judged. The observer sees each event as it happens.
-  Path told(const Moves& way, Observer* observer = nullptr);
+  Path told(const Moves& schedule, Observer* observer = nullptr);
 
  private:
   ExploreRequest request_;  // the expedition points into its opening
-  std::unique_ptr<Expedition> expedition_;
+  std::unique_ptr<ModelCheck> model_check_;
 };
 
 }  // namespace dsys::problem

@@ -74,12 +74,12 @@ void ImplementationChoice::play_in(ExploreRequest& request) const {
 }
 
 ImplementationChoice played_by(const Problem& problem, node_protocol::Command command) {
-  return {.program = std::make_shared<const node_protocol::Player>(
-              node_protocol::Player{.command = std::move(command),
-                                    .role = std::string(problem.role),
-                                    .limits = {.on_starving = tell_of_starving},
-                                    .vocabulary = node_protocol::vocabulary_of(problem.protocol()),
-                                    .on_remark = tell_of_answer})};
+  return {.program = std::make_shared<const node_protocol::NodeProgram>(node_protocol::NodeProgram{
+              .command = std::move(command),
+              .role = std::string(problem.role),
+              .limits = {.on_starving = tell_of_starving},
+              .vocabulary = node_protocol::vocabulary_of(problem.protocol()),
+              .on_remark = tell_of_answer})};
 }
 
 ImplementationChoice implementation_named(const Problem& problem, std::string_view word) {

@@ -15,7 +15,7 @@ namespace dsys::problem {
 struct ImplementationChoice {
   const properties::Flaw* flaw = nullptr;
   const Alternative* alternative = nullptr;
-  std::shared_ptr<const node_protocol::Player> program{};
+  std::shared_ptr<const node_protocol::NodeProgram> program{};
 
   std::string text() const;  // for a reader: "the reference", "flaw raft.no-persist"
   std::string word() const;  // the value for --impl

@@ -45,7 +45,7 @@ Json tagged_json(const AnyValue& value) {
   return Json::raw(std::move(text));
 }
 
-Json step_json(const model_checker::Step& step) {
+Json step_json(const model_checker::PathStep& step) {
   const auto* const word = std::find_if(step_words.begin(), step_words.end(),
                                         [&](const auto& one) { return one.second == step.kind; });
   Json json = {{"step", word->first}, {"node", to_string(step.node)}};
@@ -60,7 +60,7 @@ Json step_json(const model_checker::Step& step) {
 
 // A step with what it points to.
 struct ReadStep {
-  model_checker::Step step;
+  model_checker::PathStep step;
   SharedValue message;
   SharedValue timer;
 };
@@ -101,7 +101,7 @@ ReadStep read_step(const std::string& text, const ProtocolTypes& protocol) {
 }
 
 // 0 unless the two differ only in fields and variant; the more of these are equal, the higher.
-std::size_t likeness(const model_checker::Step& left, const model_checker::Step& right) {
+std::size_t likeness(const model_checker::PathStep& left, const model_checker::PathStep& right) {
   const AnyValue* const one = left.message != nullptr ? left.message : left.timer;
   const AnyValue* const other = right.message != nullptr ? right.message : right.timer;
   if (left.kind != right.kind || left.node != right.node || left.from != right.from) return 0;
@@ -117,9 +117,9 @@ std::size_t likeness(const model_checker::Step& left, const model_checker::Step&
 // --- Searching, and taking a path again ---
 
 // The steps of its opening then point into that text.
-model_checker::Exploration opened_by(const std::optional<std::string>& opening,
+model_checker::Exploration opened_by(const std::optional<std::string>& prefix,
                                      model_checker::Exploration exploration) {
-  if (opening) exploration.opening = pieces_between(*opening, ';');
+  if (prefix) exploration.prefix = pieces_between(*prefix, ';');
   return exploration;
 }
 
@@ -128,20 +128,20 @@ ExploreRequest by_real_names(ExploreRequest request) {
   return request;
 }
 
-std::vector<std::uint32_t> labels_of(const Moves& way) {
+std::vector<std::uint32_t> labels_of(const Moves& schedule) {
   std::vector<std::uint32_t> labels;
-  labels.reserve(way.size());
-  for (const Move& one : way) labels.push_back(one.label);
+  labels.reserve(schedule.size());
+  for (const Move& one : schedule) labels.push_back(one.label);
   return labels;
 }
 
 }  // namespace
 
-class Expedition {
+class ModelCheck {
  public:
-  Expedition(const Problem& problem, const ExploreRequest& request)
+  ModelCheck(const Problem& problem, const ExploreRequest& request)
       : protocol_(*problem.all_types),
-        exploration_(opened_by(request.opening,
+        exploration_(opened_by(request.prefix,
                                chosen_row("search", request.exploration, problem.explorations,
                                           &model_checker::Exploration::name))),
         properties_(properties_named(problem.properties, judged(request))),
@@ -153,9 +153,9 @@ class Expedition {
     explored.handler_calls = explorer_.handler_calls();
     explored.asymmetry = explorer_.asymmetry();
     if (explored.outcome.end == model_checker::SearchEnd::violation) {
-      for (const auto& seat : seats_) seat->begin_way();
+      for (const auto& process : processes_) process->begin_path();
       explored.path = tell(explored.outcome.path);
-      for (const auto& seat : seats_) seat->confirm_way();
+      for (const auto& process : processes_) process->confirm_path();
     }
     return explored;
   }
@@ -208,7 +208,7 @@ class Expedition {
   }
 
   std::optional<std::uint32_t> most_alike(const std::vector<std::uint32_t>& path,
-                                          const model_checker::Step& wanted) {
+                                          const model_checker::PathStep& wanted) {
     std::optional<std::uint32_t> best;
     std::size_t most = 0;
     for (const std::uint32_t label : explorer_.labels_behind(path)) {
@@ -232,7 +232,7 @@ class Expedition {
   Implementation played_by(const Problem& problem, const ExploreRequest& request) {
     if (request.program) {
       return beside_given_parts(problem, node_protocol::stateful_implementation(
-                                             request.program, *problem.all_types, seats_));
+                                             request.program, *problem.all_types, processes_));
     }
     return implementation_of(problem, request.variant.value_or(""));
   }
@@ -245,7 +245,7 @@ class Expedition {
     Told told(properties_);
     told.other = observer;
     try {
-      explorer_.tell(labels, told);
+      explorer_.report(labels, told);
     } catch (const Unsearchable&) {
       throw;
     } catch (const NodeFailure& error) {
@@ -274,41 +274,41 @@ class Expedition {
   const ProtocolTypes& protocol_;
   model_checker::Exploration exploration_;
   std::vector<properties::Property> properties_;
-  node_protocol::Seats seats_;  // of a program
+  node_protocol::StatefulProcesses processes_;  // of a program
   model_checker::Explorer explorer_;
 };
 
 Game::Game(const Problem& problem, const ExploreRequest& request)
     : request_(by_real_names(request)),
-      expedition_(std::make_unique<Expedition>(problem, request_)) {}
+      model_check_(std::make_unique<ModelCheck>(problem, request_)) {}
 
 Game::~Game() = default;
 
-Moves Game::moves_behind(const Moves& way) {
+Moves Game::moves_behind(const Moves& schedule) {
   Moves moves;
-  for (const std::uint32_t label : expedition_->explorer_.labels_behind(labels_of(way))) {
-    const model_checker::Step step = expedition_->explorer_.step_of(label);
+  for (const std::uint32_t label : model_check_->explorer_.labels_behind(labels_of(schedule))) {
+    const model_checker::PathStep step = model_check_->explorer_.step_of(label);
     moves.push_back({label, step, step_json(step).dump()});
   }
   return moves;
 }
 
-bool Game::extend(Moves& way, const std::string& step) {
-  for (Move& one : moves_behind(way)) {
+bool Game::extend(Moves& schedule, const std::string& step) {
+  for (Move& one : moves_behind(schedule)) {
     if (one.json != step) continue;
-    way.push_back(std::move(one));
+    schedule.push_back(std::move(one));
     return true;
   }
   return false;
 }
 
-Path Game::told(const Moves& way, Observer* observer) {
-  return expedition_->tell(labels_of(way), observer);
+Path Game::told(const Moves& schedule, Observer* observer) {
+  return model_check_->tell(labels_of(schedule), observer);
 }
 
 Explored Problem::explore(const ExploreRequest& request) const {
   try {
-    return Expedition(*this, request).explore(request);
+    return ModelCheck(*this, request).explore(request);
   } catch (const NodeFailure& error) {
     return {.failure = properties::failure_of(error), .path = {}};
   }
@@ -317,7 +317,7 @@ Explored Problem::explore(const ExploreRequest& request) const {
 Path Problem::retrace(ExploreRequest request, const std::vector<std::string>& steps) const {
   request.reductions.names = false;  // a path has the names that the nodes really have
   try {
-    return Expedition(*this, request).retrace(steps, request);
+    return ModelCheck(*this, request).retrace(steps, request);
   } catch (const NodeFailure& error) {
     return {.failure = properties::failure_of(error)};
   }

@@ -6,15 +6,15 @@
 #include <span>
 #include <vector>
 
-#define DSYS_PROBLEM_PARTS                                                           \
-  using properties::Flaw;                                                            \
-  using properties::Property;                                                        \
-  using simulator::Cast;                                                             \
-  using simulator::Scenario;                                                         \
-                                                                                     \
-  Implementation reference();         /* flaws.cpp, beside what differs from it */   \
-  std::vector<Flaw> flaws();          /* flaws.cpp */                                \
-  std::vector<Property> properties(); /* properties/, in the order of their ids */   \
-  const problem::Casting& casting();  /* cast.cpp: the words of scenarios.txt */     \
-  const problem::Problem& problem();  /* problem.cpp: all of these, and the texts */ \
+#define DSYS_PROBLEM_PARTS                                                                         \
+  using properties::Flaw;                                                                          \
+  using properties::Property;                                                                      \
+  using simulator::Topology;                                                                       \
+  using simulator::Scenario;                                                                       \
+                                                                                                   \
+  Implementation reference();                       /* flaws.cpp, beside what differs from it */   \
+  std::vector<Flaw> flaws();                        /* flaws.cpp */                                \
+  std::vector<Property> properties();               /* properties/, in the order of their ids */   \
+  const problem::TopologySyntax& topology_syntax(); /* cast.cpp: the words of scenarios.txt */     \
+  const problem::Problem& problem();                /* problem.cpp: all of these, and the texts */ \
   extern const std::span<const EmbeddedFile> embedded_files;

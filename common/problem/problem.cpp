@@ -38,10 +38,10 @@ Problem with_texts(Problem problem) {
     return reader(problem, path, text_of(problem.files, file));
   };
   problem.reading = text_of(problem.files, "README.md");
-  Repertory repertory = read(read_scenarios, "harness/scenarios.txt");
-  problem.scenarios = std::move(repertory.scenarios);
+  ScenarioSet scenario_set = read(read_scenarios, "harness/scenarios.txt");
+  problem.scenarios = std::move(scenario_set.scenarios);
   sort_by_id(problem.scenarios);
-  problem.explorations = std::move(repertory.explorations);
+  problem.explorations = std::move(scenario_set.explorations);
   problem.rubric = read(read_rubric, "harness/grading.txt");
   return problem;
 }

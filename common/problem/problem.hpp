@@ -32,7 +32,7 @@ class Terminal;
 
 namespace dsys::problem {
 
-struct Casting;
+struct TopologySyntax;
 
 // Another way to do the same, such as a saga in place of two-phase commit. An option of the
 // problem's own names it, for each verb that runs something.
@@ -47,8 +47,9 @@ struct Alternative {
 struct RunRequest {
   std::string scenario;                // a name that the problem has
   std::optional<std::string> variant;  // a flaw or an alternative; the reference ...
-  std::shared_ptr<const node_protocol::Player> program{};  // ... unless a program plays the nodes
-  std::vector<std::string_view> properties;                // empty: those of the scenario
+  std::shared_ptr<const node_protocol::NodeProgram>
+      program{};                             // ... unless a program plays the nodes
+  std::vector<std::string_view> properties;  // empty: those of the scenario
   properties::RunOptions options;
   trace::Detail record = trace::Detail::nothing;
   bool measures = false;  // whether the recording has the efficiency, the fate and the metrics
@@ -66,15 +67,16 @@ struct Recording {
 struct ExploreRequest {
   std::string exploration;             // a name that the problem has
   std::optional<std::string> variant;  // a flaw or an alternative; the reference ...
-  std::shared_ptr<const node_protocol::Player> program{};  // ... unless a program plays the nodes
-  std::vector<std::string_view> properties{};              // of its own only these; empty: all
+  std::shared_ptr<const node_protocol::NodeProgram>
+      program{};                               // ... unless a program plays the nodes
+  std::vector<std::string_view> properties{};  // of its own only these; empty: all
   model_checker::SearchLimits limits;
   model_checker::Reductions reductions{};
   bool leaves_out = false;  // on a path, steps that cannot be taken; else it ends at the first
   // The path is of nodes that have changed since: a step may have other values in its fields, and
   // the last may have become a few.
   bool takes_alike = false;
-  std::optional<std::string> opening{};  // as text, in place of the exploration's own
+  std::optional<std::string> prefix{};  // as text, in place of the exploration's own
   std::function<void(const model_checker::SearchCounts&)> progress{};
 };
 
@@ -136,7 +138,7 @@ struct Problem {
   // types that only others use. Not given, it is the whole protocol.
   std::vector<node_protocol::TypeGroup> (*protocol)() = nullptr;
   const ProtocolTypes* all_types = nullptr;  // also of what only others exchange
-  const Casting* casting = nullptr;
+  const TopologySyntax* topology_syntax = nullptr;
   std::vector<properties::Property> properties;
   Implementation reference;
   std::vector<properties::Flaw> flaws;

@@ -4,7 +4,7 @@
 #include "common/core/numbers.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
-#include "common/problem/casting.hpp"
+#include "common/problem/topology_syntax.hpp"
 #include "common/simulator/exchange.hpp"
 
 #include <fmt/format.h>
@@ -102,29 +102,30 @@ std::span<const Statement> below_head(const Paragraph& lines) {
 
 // --- Who takes part ---
 
-const CastWord* find_word(const Casting& casting, std::string_view name) {
-  for (const CastWord& one : casting.words) {
+const TopologyKeyword* find_word(const TopologySyntax& topology_syntax, std::string_view name) {
+  for (const TopologyKeyword& one : topology_syntax.words) {
     if (one.usage.starts_with(name) && one.name() == name) return &one;
   }
   return nullptr;
 }
 
-void check_takes_part(NodeId node, const Statement& line, const simulator::Cast& cast) {
+void check_takes_part(NodeId node, const Statement& line, const simulator::Topology& topology) {
   const auto is_it = [&](const simulator::Participant& one) { return one.id == node; };
-  if (std::any_of(cast.begin(), cast.end(), is_it)) return;
+  if (std::any_of(topology.begin(), topology.end(), is_it)) return;
   std::vector<std::string> names;
-  for (const simulator::Participant& one : cast) names.push_back(to_string(one.id));
+  for (const simulator::Participant& one : topology) names.push_back(to_string(one.id));
   line.refuse(
       fmt::format("there is no node {}; one of {}", to_string(node), fmt::join(names, ", ")));
 }
 
 // Makes the cast of a paragraph, for one run.
-class CastReader {
+class TopologyReader {
  public:
-  CastReader(const Casting& casting, const Implementation& players, unsigned nodes)
-      : casting_(casting), players_(players), nodes_(nodes) {}
+  TopologyReader(const TopologySyntax& topology_syntax, const Implementation& implementation,
+                 unsigned nodes)
+      : topology_syntax_(topology_syntax), implementation_(implementation), nodes_(nodes) {}
 
-  simulator::Cast read(std::span<const Statement> lines) {
+  simulator::Topology read(std::span<const Statement> lines) {
     const std::string complaint = attempt(lines);
     if (!complaint.empty()) {
       // The problem sees only the whole play. To blame is the line with which the complaint comes.
@@ -132,53 +133,56 @@ class CastReader {
       while (attempt(lines.first(count)) != complaint) ++count;
       lines[count - 1].refuse(complaint);
     }
-    simulator::seat_peers(lines, cast_);
-    for (const auto& [node, line] : named_) check_takes_part(node, *line, cast_);
-    return std::move(cast_);
+    simulator::create_peers(lines, topology_);
+    for (const auto& [node, line] : named_) check_takes_part(node, *line, topology_);
+    return std::move(topology_);
   }
 
  private:
   // What is wrong with these lines; empty: nothing.
   std::string attempt(std::span<const Statement> lines) {
     try {
-      cast_ = casting_.cast([&](void* play) { fill(play, lines); }, players_, nodes_);
+      topology_ = topology_syntax_.topology([&](void* setup) { fill(setup, lines); },
+                                            implementation_, nodes_);
     } catch (const UsageError& error) {
       return error.what();
     }
-    if (cast_.size() <= participants_max) return {};
+    if (topology_.size() <= participants_max) return {};
     return fmt::format("too many take part; it must be {} at most", participants_max);
   }
 
-  void fill(void* play, std::span<const Statement> lines) {
+  void fill(void* setup, std::span<const Statement> lines) {
     for (const Statement& line : lines) {
-      const CastWord* const known = find_word(casting_, line.word);
+      const TopologyKeyword* const known = find_word(topology_syntax_, line.word);
       if (known == nullptr) continue;
       Notation rest(line.rest, known->form);
-      known->take(play, rest, line.word);
+      known->take(setup, rest, line.word);
       for (const NodeId node : rest.named_nodes()) named_.emplace(node, &line);
     }
   }
 
-  const Casting& casting_;
-  const Implementation& players_;
+  const TopologySyntax& topology_syntax_;
+  const Implementation& implementation_;
   unsigned nodes_;
-  simulator::Cast cast_;
+  simulator::Topology topology_;
   std::map<NodeId, const Statement*> named_;
 };
 
 bool is_of_talk(const Statement& line) {
-  return is_among(line.word, simulator::talk_words);
+  return is_among(line.word, simulator::exchange_words);
 }
 
-simulator::MakeCast cast_maker(const Problem& problem,
-                               const std::shared_ptr<const Paragraph>& lines) {
-  return [casting = problem.casting, types = problem.all_types, lines](
-             const Implementation& players, unsigned nodes) {
-    simulator::Cast cast = CastReader(*casting, players, nodes).read(*lines);
+simulator::MakeTopology topology_maker(const Problem& problem,
+                                       const std::shared_ptr<const Paragraph>& lines) {
+  return [topology_syntax = problem.topology_syntax, types = problem.all_types, lines](
+             const Implementation& implementation, unsigned nodes) {
+    simulator::Topology topology =
+        TopologyReader(*topology_syntax, implementation, nodes).read(*lines);
     if (std::any_of(lines->begin(), lines->end(), is_of_talk)) {
-      simulator::hand_out_lines(*lines, *types, properties::vocabulary_of(*types, cast, {}), cast);
+      simulator::hand_out_lines(*lines, *types, properties::vocabulary_of(*types, topology, {}),
+                                topology);
     }
-    return cast;
+    return topology;
   };
 }
 
@@ -248,7 +252,7 @@ void take_run(std::string_view rest, RunLine& run, simulator::Scenario& scenario
 
 bool is_step(const Problem& problem, const Statement& line) {
   return !is_among(line.word, scenario_words) && !is_of_talk(line) &&
-         find_word(*problem.casting, line.word) == nullptr;
+         find_word(*problem.topology_syntax, line.word) == nullptr;
 }
 
 void take_line(const Problem& problem, const Statement& line, RunLine& run,
@@ -274,7 +278,7 @@ simulator::Scenario scenario_written(const Problem& problem, simulator::Scenario
     line.blamed_for([&] { take_line(problem, line, run, scenario); });
   }
   scenario.source = std::make_shared<const Paragraph>(std::move(lines));
-  scenario.cast = cast_maker(problem, scenario.source);
+  scenario.topology = topology_maker(problem, scenario.source);
   return scenario;
 }
 
@@ -290,8 +294,8 @@ void check_begins_step(const Problem& problem, std::string_view word) {
     known.push_back(take_until(fault.form, ' '));
   if (is_among(word, known)) return;
   std::vector<std::string_view> others(scenario_words.begin(), scenario_words.end());
-  others.insert(others.end(), simulator::talk_words.begin(), simulator::talk_words.end());
-  for (const CastWord& one : problem.casting->words) others.push_back(one.name());
+  others.insert(others.end(), simulator::exchange_words.begin(), simulator::exchange_words.end());
+  for (const TopologyKeyword& one : problem.topology_syntax->words) others.push_back(one.name());
   known.insert(known.begin(), others.begin(), others.end());
   known.push_back(head_words[0]);
   const std::string_view meant = nearest_name(word, known);
@@ -343,8 +347,8 @@ model_checker::Exploration search_written(const Problem& problem, Paragraph line
     } else if (line.word == "judge") {
       line.blamed_for([&] { add_judged(problem, line.rest, search.properties); });
     } else if (line.word == "open") {
-      for (const auto step : pieces_between(line.rest, ';')) search.opening.push_back(step);
-    } else if (find_word(*problem.casting, line.word) == nullptr) {
+      for (const auto step : pieces_between(line.rest, ';')) search.prefix.push_back(step);
+    } else if (find_word(*problem.topology_syntax, line.word) == nullptr) {
       line.refuse(
           fmt::format("{} begins no line of a search; bounds, judge, open, or who takes part",
                       in_quotes(line.word)));
@@ -359,22 +363,22 @@ model_checker::Exploration search_written(const Problem& problem, Paragraph line
     search.timers.push_back({kept_for_ever(one.type), one.most, one.early});
   }
   search.source = std::make_shared<const Paragraph>(std::move(lines));
-  search.cast = cast_maker(problem, search.source);
+  search.topology = topology_maker(problem, search.source);
   return search;
 }
 
 }  // namespace
 
-Repertory read_scenarios(const Problem& problem, std::string_view file, std::string_view text) {
+ScenarioSet read_scenarios(const Problem& problem, std::string_view file, std::string_view text) {
   return scenarios_among(problem, statements_of(file, text));
 }
 
-Repertory scenarios_among(const Problem& problem, const std::vector<Statement>& statements) {
-  simulator::Scenario default_value = problem.casting->defaults;
+ScenarioSet scenarios_among(const Problem& problem, const std::vector<Statement>& statements) {
+  simulator::Scenario default_value = problem.topology_syntax->defaults;
   default_value.nodes_min = default_value.nodes_max = default_value.nodes;
   default_value.properties =
       properties::ids_of(problem.properties, properties::PropertyKind::always);
-  Repertory all;
+  ScenarioSet all;
   for (Paragraph& lines : paragraphs_of(statements)) {
     if (lines[0].word == "search") {
       all.explorations.push_back(search_written(problem, std::move(lines)));
@@ -393,7 +397,7 @@ void check_written(const Problem& problem, const simulator::Scenario& scenario) 
   }
   check_order_of_times(lines);
   const simulator::Vocabulary words = properties::vocabulary_of(
-      *problem.all_types, scenario.cast(problem.reference, scenario.nodes), scenario.roles);
+      *problem.all_types, scenario.topology(problem.reference, scenario.nodes), scenario.roles);
   for (const Statement& line : lines) {
     if (!is_step(problem, line)) continue;
     line.blamed_for([&] { simulator::check_words(simulator::parse_step(line.text), words); });

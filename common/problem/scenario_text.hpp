@@ -11,15 +11,15 @@
 
 namespace dsys::problem {
 
-struct Repertory {
+struct ScenarioSet {
   std::vector<simulator::Scenario> scenarios;
   std::vector<model_checker::Exploration> explorations;
 };
 
 // They point into the text and the file's name. Casts and scripts are read only when they are run,
 // or checked.
-Repertory read_scenarios(const Problem& problem, std::string_view file, std::string_view text);
-Repertory scenarios_among(const Problem& problem, const std::vector<Statement>& statements);
+ScenarioSet read_scenarios(const Problem& problem, std::string_view file, std::string_view text);
+ScenarioSet scenarios_among(const Problem& problem, const std::vector<Statement>& statements);
 
 // Whether its cast can be made, and its script names only what there is.
 void check_written(const Problem& problem, const simulator::Scenario& scenario);

@@ -88,7 +88,7 @@ std::vector<NodeId> seat_all(const std::vector<simulator::Participant>& particip
 
 // Steps as they are taken, and as text.
 struct DrawnScript {
-  std::vector<simulator::Step> steps;
+  std::vector<simulator::ScriptStep> steps;
   std::vector<std::string> texts;
 };
 
@@ -116,14 +116,15 @@ class ScriptDesk {
 DrawnScript ScriptDesk::draw(const std::vector<std::string>& script) {
   DrawnScript all;
   for (const std::string& text : script) {
-    simulator::Step step = simulator::parse_step(text);
+    simulator::ScriptStep step = simulator::parse_step(text);
     simulator::check_words(step, vocabulary_);
     if (step.fault.kind != simulator::FaultKind::random) {
       all.steps.push_back(std::move(step));
       all.texts.push_back(text);
       continue;
     }
-    for (simulator::Step& drawn : simulator::draw_faults(step.fault, drawable_, length_, random_)) {
+    for (simulator::ScriptStep& drawn :
+         simulator::draw_faults(step.fault, drawable_, length_, random_)) {
       drawn_.push_back(drawn.fault.text);
       all.texts.push_back(drawn.fault.text);
       all.steps.push_back(std::move(drawn));
@@ -191,7 +192,7 @@ RunResult run(const ProtocolTypes& protocol, const simulator::Scenario& scenario
               const Implementation& implementation, const std::vector<Property>& properties,
               const RunOptions& options, const std::vector<Observer*>& extra_observers) {
   const Duration length = options.length.value_or(scenario.length);
-  auto participants = scenario.cast(implementation, options.nodes.value_or(scenario.nodes));
+  auto participants = scenario.topology(implementation, options.nodes.value_or(scenario.nodes));
   if (options.driver != nullptr) options.driver->replace_nodes(participants);
   simulator::World world(
       {.seed = options.seed,

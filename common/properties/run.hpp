@@ -30,7 +30,7 @@ class RunDriver {
   RunDriver& operator=(const RunDriver&) = delete;
   virtual ~RunDriver() = default;
 
-  virtual void replace_nodes(std::vector<simulator::Participant>& cast) = 0;
+  virtual void replace_nodes(std::vector<simulator::Participant>& topology) = 0;
   virtual void drive(simulator::World& world, Duration length) = 0;  // which has not started yet
 };
 
@@ -88,7 +88,7 @@ struct RunResult {
 
 // What the steps of a script may name.
 simulator::Vocabulary vocabulary_of(const ProtocolTypes& protocol,
-                                    const simulator::Cast& participants,
+                                    const simulator::Topology& participants,
                                     const std::vector<std::string_view>& roles);
 
 // A run that takes this many handler calls in a second of virtual time will not end by itself.

@@ -15,7 +15,7 @@ struct Item {
   Time at{};
   std::uint64_t number = 0;
   ItemKind kind{};
-  std::uint32_t seat = 0;   // or the script
+  std::uint32_t slot = 0;   // or the script
   std::uint32_t extra = 0;  // the flight, or the incarnation
 };
 
@@ -24,8 +24,8 @@ class Queue {
   // For the next item: from 1, one more each time.
   std::uint64_t take_number() { return ++last_number_; }
 
-  void push(Time at, ItemKind kind, std::uint32_t seat, std::uint32_t extra = 0) {
-    push({at, take_number(), kind, seat, extra});
+  void push(Time at, ItemKind kind, std::uint32_t slot, std::uint32_t extra = 0) {
+    push({at, take_number(), kind, slot, extra});
   }
   void push(const Item& item) {
     items_.push_back(item);

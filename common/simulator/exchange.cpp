@@ -30,46 +30,46 @@ T one_written(std::string_view name, std::string_view word) {
   return value;
 }
 
-Participant* participant_named(Cast& cast, NodeId node) {
-  const auto found = std::find_if(cast.begin(), cast.end(),
+Participant* participant_named(Topology& topology, NodeId node) {
+  const auto found = std::find_if(topology.begin(), topology.end(),
                                   [&](const Participant& one) { return one.id == node; });
-  return found == cast.end() ? nullptr : &*found;
+  return found == topology.end() ? nullptr : &*found;
 }
 
-void seat_peer(NodeId node, Cast& cast) {
+void create_peer(NodeId node, Topology& topology) {
   const Participant peer{node, [] { return std::make_unique<IdleNode>(); }, true};
-  if (Participant* const known = participant_named(cast, node)) {
+  if (Participant* const known = participant_named(topology, node)) {
     *known = peer;
   } else if (is_under_test(node)) {
     throw UsageError(
         fmt::format("there is no node {}; write `run nodes={}`", node, node_number(node)));
-  } else if (cast.size() >= talkers_max || node_number(node) > talkers_max) {
+  } else if (topology.size() >= talkers_max || node_number(node) > talkers_max) {
     throw UsageError(fmt::format("peer {}: {} may take part at most", node, talkers_max));
   } else {
-    cast.push_back(peer);
+    topology.push_back(peer);
   }
 }
 
-class TalkReader {
+class ExchangeReader {
  public:
-  TalkReader(const ProtocolTypes& protocol, const Vocabulary& vocabulary, Cast& cast)
-      : protocol_(protocol), vocabulary_(vocabulary), cast_(cast) {}
+  ExchangeReader(const ProtocolTypes& protocol, const Vocabulary& vocabulary, Topology& topology)
+      : protocol_(protocol), vocabulary_(vocabulary), topology_(topology) {}
 
   // "10ms a1 sends Get key=k1"
   void take_at(std::string_view rest) {
-    TalkLine line{.from = one_written<Duration>("at", take_until(rest, ' '))};
-    const std::string_view speakers = take_until(rest, ' ');
-    add(speakers, std::move(line), rest);
+    ExchangeLine line{.from = one_written<Duration>("at", take_until(rest, ' '))};
+    const std::string_view scripted_peers = take_until(rest, ' ');
+    add(scripted_peers, std::move(line), rest);
   }
 
   // "b1,b2 receives Call attempt=1 during 1s..2s once: waits 5ms; sends CallReply"
   void take_on(std::string_view rest) {
     std::string_view cue = take_until(rest, ':');
-    const std::string_view speakers = take_until(cue, ' ');
+    const std::string_view scripted_peers = take_until(cue, ' ');
     if (!cue.starts_with("receives ") || rest.empty()) {
       throw UsageError("the form is `on NODE receives TYPE: sends TYPE`; see `dsys help talks`");
     }
-    TalkLine line;
+    ExchangeLine line;
     std::vector<std::string_view> words;
     for (std::string_view word; !(word = take_until(cue, ' ')).empty();) {
       if (word == "during") {
@@ -82,18 +82,18 @@ class TalkReader {
     }
     line.cue = parse_pattern(fmt::format("{}", fmt::join(words, " ")));
     check_words(*line.cue, vocabulary_);
-    add(speakers, std::move(line), rest);
+    add(scripted_peers, std::move(line), rest);
   }
 
   void hand_out() {
     for (auto& [node, lines] : lines_) {
-      NodeFactory& factory = participant_named(cast_, node)->factory;
-      factory = speaking(std::move(factory), std::move(lines));
+      NodeFactory& factory = participant_named(topology_, node)->factory;
+      factory = with_script(std::move(factory), std::move(lines));
     }
   }
 
  private:
-  static void take_period(std::string_view word, TalkLine& line) {
+  static void take_period(std::string_view word, ExchangeLine& line) {
     const std::size_t dots = word.find("..");
     if (dots != std::string_view::npos) {
       if (dots > 0) line.from = one_written<Duration>("during", word.substr(0, dots));
@@ -105,52 +105,56 @@ class TalkReader {
         fmt::format("during {}: must be a period: 100ms..1s, ..1s or 1s..", in_quotes(word)));
   }
 
-  void add(std::string_view speakers, TalkLine line, std::string_view deeds) {
+  void add(std::string_view scripted_peers, ExchangeLine line, std::string_view actions) {
     Duration waited{};
     do {
-      take_deed(take_until(deeds, ';'), waited, line);
-    } while (!deeds.empty());
-    for (const std::string_view name : pieces_between(speakers, ',')) {
-      const Participant& speaker = participant(name);
-      if (is_under_test(speaker.id) && !speaker.is_scripted) {
+      take_action(take_until(actions, ';'), waited, line);
+    } while (!actions.empty());
+    for (const std::string_view name : pieces_between(scripted_peers, ',')) {
+      const Participant& scripted_peer = participant(name);
+      if (is_under_test(scripted_peer.id) && !scripted_peer.is_scripted) {
         throw UsageError(
-            fmt::format("{0} is under test; to give it lines, write `peer {0}`", speaker.id));
+            fmt::format("{0} is under test; to give it lines, write `peer {0}`", scripted_peer.id));
       }
-      lines_[speaker.id].push_back(line);
+      lines_[scripted_peer.id].push_back(line);
     }
   }
 
-  void take_deed(std::string_view rest, Duration& waited, TalkLine& line) const {
+  void take_action(std::string_view rest, Duration& waited, ExchangeLine& line) const {
     if (rest == "nothing") return;
-    if (rest == "as usual" && line.cue) return line.deeds.push_back({Deed::Kind::handles, waited});
+    if (rest == "as usual" && line.cue)
+      return line.actions.push_back({ScriptedAction::Kind::handles, waited});
     const std::string_view verb = take_until(rest, ' ');
     if (verb == "waits") {
       waited = std::min<Duration>(waited + one_written<Duration>(verb, rest), 24h);
       return;
     }
-    Deed deed = deed_named(verb);
-    deed.after = waited;
+    ScriptedAction action = action_named(verb);
+    action.after = waited;
     const std::string_view type = take_until(rest, ' ');
-    if (deed.kind == Deed::Kind::sends && rest.starts_with("to ")) {
+    if (action.kind == ScriptedAction::Kind::sends && rest.starts_with("to ")) {
       (void)take_until(rest, ' ');
-      deed.to = participant(take_until(rest, ' ')).id;
-    } else if (deed.kind == Deed::Kind::sends && !line.cue) {
-      deed.to = participant("n1").id;
+      action.to = participant(take_until(rest, ' ')).id;
+    } else if (action.kind == ScriptedAction::Kind::sends && !line.cue) {
+      action.to = participant("n1").id;
     }
-    deed.value = fmt::format("{} {}", type, rest);
-    check_value(deed, line);
-    line.deeds.push_back(std::move(deed));
+    action.value = fmt::format("{} {}", type, rest);
+    check_value(action, line);
+    line.actions.push_back(std::move(action));
   }
 
-  Deed deed_named(std::string_view verb) const {
-    if (verb == "sends") return {.kind = Deed::Kind::sends, .type_list = &protocol_.messages};
-    if (verb == "emits") return {.kind = Deed::Kind::emits, .type_list = &protocol_.outputs};
-    if (verb == "writes") return {.kind = Deed::Kind::writes, .type_list = &protocol_.records};
+  ScriptedAction action_named(std::string_view verb) const {
+    if (verb == "sends")
+      return {.kind = ScriptedAction::Kind::sends, .type_list = &protocol_.messages};
+    if (verb == "emits")
+      return {.kind = ScriptedAction::Kind::emits, .type_list = &protocol_.outputs};
+    if (verb == "writes")
+      return {.kind = ScriptedAction::Kind::writes, .type_list = &protocol_.records};
     refuse_choice("the deed", verb, {"sends", "emits", "writes", "waits", "nothing"});
   }
 
-  void check_value(const Deed& deed, const TalkLine& line) const {
-    Notation text(deed.value);
+  void check_value(const ScriptedAction& action, const ExchangeLine& line) const {
+    Notation text(action.value);
     text.quote_by([&](std::string_view words, const Type& type, void* /*address*/) {
       const Quotation quotation(words);
       if (quotation.source().empty() && !line.cue) {
@@ -161,11 +165,11 @@ class TalkReader {
           quotation.source().empty() ? line.cue->type : quotation.source();
       quotation.check(Notation(source).member_of(protocol_.messages)->type(), type);
     });
-    (void)text.member_of(*deed.type_list);
+    (void)text.member_of(*action.type_list);
   }
 
   const Participant& participant(std::string_view name) const {
-    const Participant* const known = participant_named(cast_, one_written<NodeId>("who", name));
+    const Participant* const known = participant_named(topology_, one_written<NodeId>("who", name));
     if (known != nullptr) return *known;
     throw UsageError(fmt::format("there is no node {0}; one of {1}, or write `peer {0}`", name,
                                  fmt::join(vocabulary_.nodes, ", ")));
@@ -173,27 +177,27 @@ class TalkReader {
 
   const ProtocolTypes& protocol_;
   const Vocabulary& vocabulary_;
-  Cast& cast_;
-  std::map<NodeId, std::vector<TalkLine>> lines_;
+  Topology& topology_;
+  std::map<NodeId, std::vector<ExchangeLine>> lines_;
 };
 
 }  // namespace
 
-void seat_peers(std::span<const Statement> lines, Cast& cast) {
+void create_peers(std::span<const Statement> lines, Topology& topology) {
   for (const Statement& line : lines) {
     if (line.word != "peer") continue;
     line.blamed_for([&] {
       Notation names(line.rest);
       do {
-        seat_peer(names.next<NodeId>("peer"), cast);
+        create_peer(names.next<NodeId>("peer"), topology);
       } while (names.has_more());
     });
   }
 }
 
 void hand_out_lines(std::span<const Statement> lines, const ProtocolTypes& protocol,
-                    const Vocabulary& vocabulary, Cast& cast) {
-  TalkReader reader(protocol, vocabulary, cast);
+                    const Vocabulary& vocabulary, Topology& topology) {
+  ExchangeReader reader(protocol, vocabulary, topology);
   for (const Statement& line : lines) {
     if (line.word == "at") line.blamed_for([&] { reader.take_at(line.rest); });
     if (line.word == "on") line.blamed_for([&] { reader.take_on(line.rest); });

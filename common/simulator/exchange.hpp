@@ -11,15 +11,15 @@
 
 namespace dsys::simulator {
 
-constexpr std::array<std::string_view, 3> talk_words{"peer", "at", "on"};
+constexpr std::array<std::string_view, 3> exchange_words{"peer", "at", "on"};
 
 // Both throw UsageError that names a wrong line.
 
 // Those behind `peer` take part, and do nothing by themselves.
-void seat_peers(std::span<const Statement> lines, Cast& cast);
+void create_peers(std::span<const Statement> lines, Topology& topology);
 
 // Gives the lines `at` and `on` to those who say them.
 void hand_out_lines(std::span<const Statement> lines, const ProtocolTypes& protocol,
-                    const Vocabulary& vocabulary, Cast& cast);
+                    const Vocabulary& vocabulary, Topology& topology);
 
 }  // namespace dsys::simulator

@@ -434,9 +434,9 @@ std::vector<FaultText> fault_texts() {
   return texts;
 }
 
-Step parse_step(std::string_view text) {
+ScriptStep parse_step(std::string_view text) {
   Reader reader("fault", text);
-  Step step;
+  ScriptStep step;
   step.trigger = read_trigger(reader);
   step.fault = read_fault(reader);
   if (step.fault.kind != FaultKind::say) step.fault.text = std::string(text);
@@ -457,7 +457,7 @@ void check_words(const Pattern& pattern, const Vocabulary& vocabulary) {
   check_pattern(WordCheck({}, vocabulary), pattern, vocabulary);
 }
 
-void check_words(const Step& step, const Vocabulary& vocabulary) {
+void check_words(const ScriptStep& step, const Vocabulary& vocabulary) {
   const WordCheck check(step.fault.text, vocabulary);
   const Fault& fault = step.fault;
   if (step.trigger.kind == Trigger::Kind::when) {

@@ -105,11 +105,11 @@ struct Trigger {
   bool operator==(const Trigger&) const = default;
 };
 
-struct Step {
+struct ScriptStep {
   Trigger trigger;
   Fault fault;
 
-  bool operator==(const Step&) const = default;
+  bool operator==(const ScriptStep&) const = default;
 };
 
 // Each fault for a reader: "crash NODE", and what it does.
@@ -120,7 +120,7 @@ struct FaultText {
 std::vector<FaultText> fault_texts();
 
 // Throws UsageError with one line that says what would be right.
-Step parse_step(std::string_view text);
+ScriptStep parse_step(std::string_view text);
 Pattern parse_pattern(std::string_view text);
 
 // What a world offers to faults: names that a step may use. A step that names anything else is
@@ -136,14 +136,14 @@ struct Vocabulary {
   Types records;
 };
 
-void check_words(const Step& step, const Vocabulary& vocabulary);
+void check_words(const ScriptStep& step, const Vocabulary& vocabulary);
 void check_words(const Pattern& pattern, const Vocabulary& vocabulary);
 
 // Kinds of faults that `random` may draw.
 std::span<const std::string_view> drawable_kinds();
 
 // Replaces a `random` step by steps at random times, each with its remedy, for the given nodes.
-std::vector<Step> draw_faults(const Fault& random_fault, std::span<const std::string> nodes,
-                              Duration length, Random& random);
+std::vector<ScriptStep> draw_faults(const Fault& random_fault, std::span<const std::string> nodes,
+                                    Duration length, Random& random);
 
 }  // namespace dsys::simulator

@@ -60,12 +60,12 @@ std::span<const std::string_view> drawable_kinds() {
   return random_words;
 }
 
-std::vector<Step> draw_faults(const Fault& random_fault, std::span<const std::string> nodes,
-                              Duration length, Random& random) {
+std::vector<ScriptStep> draw_faults(const Fault& random_fault, std::span<const std::string> nodes,
+                                    Duration length, Random& random) {
   const Duration end = random_fault.duration > 0ns ? random_fault.duration : length / 2;
   std::vector<std::string> kinds = random_fault.types;
   if (kinds.empty()) kinds.assign(random_words.begin(), random_words.end());
-  std::vector<Step> steps;
+  std::vector<ScriptStep> steps;
   for (int drawn = 0; drawn < random_fault.count; ++drawn) {
     const Time begin = random.between(Duration{0}, end);
     const Time remedy_at =
@@ -74,7 +74,7 @@ std::vector<Step> draw_faults(const Fault& random_fault, std::span<const std::st
     steps.push_back(parse_step(to_string(begin) + " " + one.fault));
     steps.push_back(parse_step(to_string(remedy_at) + " " + one.remedy));
   }
-  std::stable_sort(steps.begin(), steps.end(), [](const Step& left, const Step& right) {
+  std::stable_sort(steps.begin(), steps.end(), [](const ScriptStep& left, const ScriptStep& right) {
     return left.trigger.duration < right.trigger.duration;
   });
   return steps;

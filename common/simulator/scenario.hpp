@@ -20,8 +20,8 @@ struct Participant {
   bool is_scripted = false;  // it plays a fixed game: no fault is drawn for it
 };
 
-using Cast = std::vector<Participant>;
-using MakeCast = std::function<Cast(const Implementation& players, unsigned nodes)>;
+using Topology = std::vector<Participant>;
+using MakeTopology = std::function<Topology(const Implementation& implementation, unsigned nodes)>;
 
 // The lines of a text that say a scenario or a search: its head, and all below it.
 using Paragraph = std::vector<Statement>;
@@ -42,7 +42,7 @@ struct Scenario {
   bool clients_connect = false;
   std::vector<std::string_view> script;      // see common/simulator/fault.hpp
   std::vector<std::string_view> properties;  // ids of what is judged here
-  MakeCast cast{};
+  MakeTopology topology{};
   // Names for parts that faults may use, such as `leader`, and who plays them now.
   std::vector<std::string_view> roles{};
   RoleTracker track_roles = nullptr;

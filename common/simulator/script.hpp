@@ -10,7 +10,7 @@
 namespace dsys::simulator {
 
 struct Script {
-  std::vector<Step> steps;
+  std::vector<ScriptStep> steps;
   std::size_t next = 0;
   bool advancing = false;
   bool awaits_event = false;

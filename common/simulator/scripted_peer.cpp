@@ -21,27 +21,28 @@ struct NextLine {
 DSYS_DESCRIBE(NextLine, number)
 constexpr std::size_t place_of_next_line = 255;
 
-class Speaker final : public Node {
+class ScriptedPeer final : public Node {
  public:
-  Speaker(std::unique_ptr<Node> usual, std::vector<TalkLine> lines)
+  ScriptedPeer(std::unique_ptr<Node> usual, std::vector<ExchangeLine> lines)
       : usual_(std::move(usual)), lines_(std::move(lines)) {}
 
   void on_start(AnyContext& context, std::span<const SharedValue> disk) override {
     usual_->on_start(context, disk);
-    for (const TalkLine& line : lines_) {
+    for (const ExchangeLine& line : lines_) {
       if (line.cue || line.from < context.now()) continue;
-      for (const Deed& deed : line.deeds) {
-        plan(context, {&deed, node_id('n', 1)}, line.from + deed.after - context.now());
+      for (const ScriptedAction& action : line.actions) {
+        plan(context, {&action, node_id('n', 1)}, line.from + action.after - context.now());
       }
     }
   }
 
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override {
     latest_[message->type_name()] = message;
-    for (TalkLine& line : lines_) {
+    for (ExchangeLine& line : lines_) {
       if (!is_cue(line, context.now(), from, *message)) continue;
       if (line.once) line.until = Time::min();
-      for (const Deed& deed : line.deeds) plan(context, {&deed, from, message}, deed.after);
+      for (const ScriptedAction& action : line.actions)
+        plan(context, {&action, from, message}, action.after);
       return;
     }
     usual_->on_message(context, from, message);
@@ -55,12 +56,12 @@ class Speaker final : public Node {
 
  private:
   struct Planned {
-    const Deed* deed = nullptr;
+    const ScriptedAction* action = nullptr;
     NodeId asker{};
     SharedValue question{};
   };
 
-  static bool is_cue(const TalkLine& line, Time now, NodeId from, const AnyValue& message) {
+  static bool is_cue(const ExchangeLine& line, Time now, NodeId from, const AnyValue& message) {
     if (!line.cue || now < line.from || now > line.until) return false;
     return is_named_by(line.cue->peer, from) && has_content({.message = &message}, *line.cue);
   }
@@ -73,16 +74,16 @@ class Speaker final : public Node {
   }
 
   void perform(AnyContext& context, const Planned& planned) {
-    const Deed& deed = *planned.deed;
-    if (deed.kind == Deed::Kind::handles) {
+    const ScriptedAction& action = *planned.action;
+    if (action.kind == ScriptedAction::Kind::handles) {
       return usual_->on_message(context, planned.asker, planned.question);
     }
     const SharedValue value = value_said(planned);
     if (value == nullptr) return;
     Effects& effects = context.effects();
-    if (deed.kind == Deed::Kind::sends) {
-      effects.emplace_back(Send{deed.to == NodeId{} ? planned.asker : deed.to, value});
-    } else if (deed.kind == Deed::Kind::emits) {
+    if (action.kind == ScriptedAction::Kind::sends) {
+      effects.emplace_back(Send{action.to == NodeId{} ? planned.asker : action.to, value});
+    } else if (action.kind == ScriptedAction::Kind::emits) {
       effects.emplace_back(Emit{value});
     } else {
       effects.emplace_back(Write{value});
@@ -93,19 +94,19 @@ class Speaker final : public Node {
   // Null if it quotes what nobody has said: the talk has gone another way.
   SharedValue value_said(const Planned& planned) {
     bool is_whole = true;
-    Notation text(planned.deed->value);
+    Notation text(planned.action->value);
     text.quote_by([&](std::string_view words, const Type& type, void* address) {
       const Quotation quotation(words);
       const SharedValue& source =
           quotation.source().empty() ? planned.question : latest_[quotation.source()];
       is_whole = is_whole && source != nullptr && quotation.copy(source->value(), type, address);
     });
-    const SharedValue value = text.member_of(*planned.deed->type_list);
+    const SharedValue value = text.member_of(*planned.action->type_list);
     return is_whole ? value : nullptr;
   }
 
   std::unique_ptr<Node> usual_;
-  std::vector<TalkLine> lines_;
+  std::vector<ExchangeLine> lines_;
   std::map<std::string_view, SharedValue> latest_;  // message of each type that has arrived
   std::map<std::uint64_t, Planned> planned_;
   std::uint64_t plans_ = 0;
@@ -113,9 +114,9 @@ class Speaker final : public Node {
 
 }  // namespace
 
-NodeFactory speaking(NodeFactory usual, std::vector<TalkLine> lines) {
+NodeFactory with_script(NodeFactory usual, std::vector<ExchangeLine> lines) {
   return [usual = std::move(usual), lines = std::move(lines)]() -> std::unique_ptr<Node> {
-    return std::make_unique<Speaker>(usual(), lines);
+    return std::make_unique<ScriptedPeer>(usual(), lines);
   };
 }
 

@@ -11,7 +11,7 @@
 
 namespace dsys::simulator {
 
-struct Deed {
+struct ScriptedAction {
   enum class Kind : std::uint8_t { sends, emits, writes, handles };
 
   Kind kind{};
@@ -21,14 +21,14 @@ struct Deed {
   std::string value{};  // in the notation of traces, with quotations: Fill lease={lease}
 };
 
-struct TalkLine {
+struct ExchangeLine {
   std::optional<Pattern> cue{};  // a message that arrives; without one it is due at `from`
   Time from{};
   Time until = Time::max();
   bool once = false;
-  std::vector<Deed> deeds{};
+  std::vector<ScriptedAction> actions{};
 };
 
-NodeFactory speaking(NodeFactory usual, std::vector<TalkLine> lines);
+NodeFactory with_script(NodeFactory usual, std::vector<ExchangeLine> lines);
 
 }  // namespace dsys::simulator

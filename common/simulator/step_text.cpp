@@ -56,7 +56,7 @@ StepText halves_of(std::string_view step) {
 }
 
 std::optional<std::string> without_nodes(std::string_view step, std::span<const std::string> gone) {
-  const Step parsed = parse_step(step);
+  const ScriptStep parsed = parse_step(step);
   const Fault& fault = parsed.fault;
   const bool names_gone = names_any(parsed.trigger, gone) || contains(gone, fault.node) ||
                           contains(gone, fault.link.from) || contains(gone, fault.link.to);

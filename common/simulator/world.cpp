@@ -15,17 +15,17 @@ constexpr Duration longest_timer = 24h * 365;
 // --- A run ---
 
 void World::add(NodeId id, NodeFactory factory) {
-  seats_.push_back(Seat{.id = id,
-                        .factory = std::move(factory),
-                        .chance = random_.fork(static_cast<std::uint64_t>(id))});
+  slots_.push_back(NodeSlot{.id = id,
+                            .factory = std::move(factory),
+                            .chance = random_.fork(static_cast<std::uint64_t>(id))});
 }
 
 void World::start() {
-  network_.start(static_cast<std::uint32_t>(seats_.size()), options_.link, random_);
-  index_seats();
+  network_.start(static_cast<std::uint32_t>(slots_.size()), options_.link, random_);
+  index_slots();
   watched_ = !observers_.empty() || !scripts_.empty();
-  for (Seat& seat : seats_) {
-    if (takes_part(seat)) boot(seat, EventKind::start);
+  for (NodeSlot& slot : slots_) {
+    if (takes_part(slot)) boot(slot, EventKind::start);
   }
   for (std::size_t i = 0; i < scripts_.size(); ++i) advance_script(i);
 }
@@ -50,8 +50,8 @@ std::optional<Time> World::next() const {
 
 bool World::has_plans() const {
   return in_flight_count_ > 0 ||
-         std::any_of(seats_.begin(), seats_.end(),
-                     [](const Seat& one) { return !one.timers.empty(); }) ||
+         std::any_of(slots_.begin(), slots_.end(),
+                     [](const NodeSlot& one) { return !one.timers.empty(); }) ||
          std::any_of(scripts_.begin(), scripts_.end(),
                      [](const Script& one) { return one.awaits_time; });
 }
@@ -68,15 +68,15 @@ void World::dispatch(const Item& item) {
       arrive(item.extra);
       break;
     case ItemKind::timer:
-      turn_of_timer(seats_[item.seat], item.number);
+      turn_of_timer(slots_[item.slot], item.number);
       break;
     case ItemKind::synced:
-      finish_sync(seats_[item.seat], item.extra);
+      finish_sync(slots_[item.slot], item.extra);
       break;
     case ItemKind::script:
-      scripts_[item.seat].awaits_time = false;
-      take_step(item.seat);
-      advance_script(item.seat);
+      scripts_[item.slot].awaits_time = false;
+      take_step(item.slot);
+      advance_script(item.slot);
       break;
   }
 }
@@ -100,136 +100,136 @@ void World::say(std::string_view text) {
 
 // --- Nodes ---
 
-void World::index_seats() {
-  for (std::size_t i = 0; i < seats_.size(); ++i) {
-    const auto letter = static_cast<unsigned char>(node_letter(seats_[i].id));
-    const std::uint32_t number = node_number(seats_[i].id);
-    auto& row = seat_of_[letter];
-    if (row.size() <= number) row.resize(number + 1, no_seat);
-    DSYS_ASSERT(row[number] == no_seat);
+void World::index_slots() {
+  for (std::size_t i = 0; i < slots_.size(); ++i) {
+    const auto letter = static_cast<unsigned char>(node_letter(slots_[i].id));
+    const std::uint32_t number = node_number(slots_[i].id);
+    auto& row = slot_of_[letter];
+    if (row.size() <= number) row.resize(number + 1, no_slot);
+    DSYS_ASSERT(row[number] == no_slot);
     row[number] = static_cast<std::uint32_t>(i);
   }
 }
 
-std::uint32_t World::seat_index(NodeId id) const {
-  const auto& row = seat_of_[static_cast<unsigned char>(node_letter(id))];
+std::uint32_t World::slot_index(NodeId id) const {
+  const auto& row = slot_of_[static_cast<unsigned char>(node_letter(id))];
   const std::uint32_t number = node_number(id);
-  return number < row.size() ? row[number] : no_seat;
+  return number < row.size() ? row[number] : no_slot;
 }
 
-HandlerEnvironment World::moment_of(const Seat& seat) const {
-  const Time node_now = seat.clock.at(now_);
-  return {.self = seat.id,
+HandlerEnvironment World::moment_of(const NodeSlot& slot) const {
+  const Time node_now = slot.clock.at(now_);
+  return {.self = slot.id,
           .now = node_now,
-          .wall_clock = options_.epoch + node_now + seat.clock.wall_offset,
-          .seed = seat.seed,
+          .wall_clock = options_.epoch + node_now + slot.clock.wall_offset,
+          .seed = slot.seed,
           .notes_wanted = !observers_.empty()};
 }
 
 template <typename Handler>
-void World::handle(Seat& seat, Handler&& handler) {
+void World::handle(NodeSlot& slot, Handler&& handler) {
   ++counts_.inputs;
   Effects effects = std::move(spare_effects_);
   effects.clear();
-  const HandlerEnvironment environment = moment_of(seat);
-  AnyContext context(environment, seat.random, effects);
-  handler(*seat.node, context);
-  perform(seat, effects, 0);
+  const HandlerEnvironment environment = moment_of(slot);
+  AnyContext context(environment, slot.random, effects);
+  handler(*slot.node, context);
+  perform(slot, effects, 0);
   spare_effects_ = std::move(effects);
 }
 
 void World::happen_to(NodeId id, const std::function<void(Node&, AnyContext&)>& handler) {
-  Seat& seat = seats_[seat_index(id)];
-  if (seat.node == nullptr || !is_free(seat)) return;
-  handle(seat, handler);
+  NodeSlot& slot = slots_[slot_index(id)];
+  if (slot.node == nullptr || !is_free(slot)) return;
+  handle(slot, handler);
   --counts_.inputs;  // a storm is what the nodes make by themselves
 }
 
-void World::boot(Seat& seat, EventKind kind) {
-  seat.node = seat.factory();
-  if (kind == EventKind::restart) say(to_string(seat.id) + " restarts with what its disk kept");
-  if (watched_) happen({.kind = kind, .node = seat.id});
-  if (seat.node == nullptr) return;       // a script crashed it at this very event
-  seat.seed = seat.chance.next() >> 11U;  // every JSON reader can hold 53 bits
-  seat.random = Random(seat.seed);
-  const std::vector<SharedValue> disk = seat.disk;
-  handle(seat, [&](Node& node, AnyContext& context) { node.on_start(context, disk); });
+void World::boot(NodeSlot& slot, EventKind kind) {
+  slot.node = slot.factory();
+  if (kind == EventKind::restart) say(to_string(slot.id) + " restarts with what its disk kept");
+  if (watched_) happen({.kind = kind, .node = slot.id});
+  if (slot.node == nullptr) return;       // a script crashed it at this very event
+  slot.seed = slot.chance.next() >> 11U;  // every JSON reader can hold 53 bits
+  slot.random = Random(slot.seed);
+  const std::vector<SharedValue> disk = slot.disk;
+  handle(slot, [&](Node& node, AnyContext& context) { node.on_start(context, disk); });
 }
 
 // --- Effects ---
 
-void World::perform(Seat& seat, Effects& effects, std::size_t first) {
-  const std::uint32_t incarnation = seat.incarnation;
+void World::perform(NodeSlot& slot, Effects& effects, std::size_t first) {
+  const std::uint32_t incarnation = slot.incarnation;
   for (std::size_t i = first; i < effects.size(); ++i) {
     if (std::holds_alternative<Sync>(effects[i]) && options_.sync_delay > 0ns) {
-      begin_sync(seat, effects, i + 1);
+      begin_sync(slot, effects, i + 1);
       return;
     }
-    std::visit([&](auto& effect) { carry_out(seat, effect); }, effects[i]);
-    if (seat.incarnation != incarnation) return;  // a crash between two effects
+    std::visit([&](auto& effect) { carry_out(slot, effect); }, effects[i]);
+    if (slot.incarnation != incarnation) return;  // a crash between two effects
   }
 }
 
-void World::carry_out(Seat& seat, SetTimer& effect) {
-  const std::uint32_t incarnation = seat.incarnation;
+void World::carry_out(NodeSlot& slot, SetTimer& effect) {
+  const std::uint32_t incarnation = slot.incarnation;
   if (watched_) {
-    happen({.kind = EventKind::set_timer, .node = seat.id, .timer = effect.timer.get()});
+    happen({.kind = EventKind::set_timer, .node = slot.id, .timer = effect.timer.get()});
   }
-  if (seat.incarnation != incarnation) return;  // a script crashed it at this very event
+  if (slot.incarnation != incarnation) return;  // a script crashed it at this very event
   const Duration after = std::clamp<Duration>(effect.after, 0ns, longest_timer);
-  auto armed = std::find_if(seat.timers.begin(), seat.timers.end(),
+  auto armed = std::find_if(slot.timers.begin(), slot.timers.end(),
                             [&](const Armed& one) { return *one.timer == *effect.timer; });
-  if (armed == seat.timers.end()) {
-    armed = seat.timers.insert(armed, Armed{.timer = std::move(effect.timer)});
+  if (armed == slot.timers.end()) {
+    armed = slot.timers.insert(armed, Armed{.timer = std::move(effect.timer)});
   }
-  armed->due = seat.clock.at(now_) + after;
-  schedule(seat, *armed, now_ + seat.clock.world_duration(after));
+  armed->due = slot.clock.at(now_) + after;
+  schedule(slot, *armed, now_ + slot.clock.world_duration(after));
 }
 
-void World::carry_out(Seat& seat, CancelTimer& effect) {
+void World::carry_out(NodeSlot& slot, CancelTimer& effect) {
   if (watched_) {
-    happen({.kind = EventKind::cancel_timer, .node = seat.id, .timer = effect.timer.get()});
+    happen({.kind = EventKind::cancel_timer, .node = slot.id, .timer = effect.timer.get()});
   }
-  std::erase_if(seat.timers, [&](const Armed& armed) { return *armed.timer == *effect.timer; });
+  std::erase_if(slot.timers, [&](const Armed& armed) { return *armed.timer == *effect.timer; });
 }
 
-void World::carry_out(Seat& seat, Write& effect) {
+void World::carry_out(NodeSlot& slot, Write& effect) {
   ++counts_.writes;
-  seat.disk.push_back(effect.record);
-  if (watched_) happen({.kind = EventKind::write, .node = seat.id, .record = effect.record.get()});
+  slot.disk.push_back(effect.record);
+  if (watched_) happen({.kind = EventKind::write, .node = slot.id, .record = effect.record.get()});
 }
 
-void World::carry_out(Seat& seat, const Sync& /*effect*/) {
+void World::carry_out(NodeSlot& slot, const Sync& /*effect*/) {
   ++counts_.syncs;
-  seat.synced = seat.disk.size();
-  if (watched_) happen({.kind = EventKind::sync, .node = seat.id});
+  slot.synced = slot.disk.size();
+  if (watched_) happen({.kind = EventKind::sync, .node = slot.id});
 }
 
-void World::carry_out(Seat& seat, Emit& effect) {
-  if (watched_) happen({.kind = EventKind::emit, .node = seat.id, .output = effect.output.get()});
+void World::carry_out(NodeSlot& slot, Emit& effect) {
+  if (watched_) happen({.kind = EventKind::emit, .node = slot.id, .output = effect.output.get()});
 }
 
-void World::carry_out(Seat& seat, Note& effect) {
-  if (watched_) happen({.kind = EventKind::note, .node = seat.id, .text = effect.text});
+void World::carry_out(NodeSlot& slot, Note& effect) {
+  if (watched_) happen({.kind = EventKind::note, .node = slot.id, .text = effect.text});
 }
 
-void World::begin_sync(Seat& seat, Effects& effects, std::size_t rest) {
-  seat.syncing = true;
-  seat.after_sync.clear();
+void World::begin_sync(NodeSlot& slot, Effects& effects, std::size_t rest) {
+  slot.syncing = true;
+  slot.after_sync.clear();
   std::move(effects.begin() + static_cast<std::ptrdiff_t>(rest), effects.end(),
-            std::back_inserter(seat.after_sync));
-  queue_.push(now_ + options_.sync_delay, ItemKind::synced, index_of(seat), seat.incarnation);
+            std::back_inserter(slot.after_sync));
+  queue_.push(now_ + options_.sync_delay, ItemKind::synced, index_of(slot), slot.incarnation);
 }
 
-void World::finish_sync(Seat& seat, std::uint32_t incarnation) {
-  if (seat.incarnation != incarnation) return;
-  seat.syncing = false;
-  carry_out(seat, Sync{});
-  if (seat.incarnation != incarnation) return;
-  Effects rest = std::move(seat.after_sync);
-  seat.after_sync = {};
-  perform(seat, rest, 0);
-  drain(seat);
+void World::finish_sync(NodeSlot& slot, std::uint32_t incarnation) {
+  if (slot.incarnation != incarnation) return;
+  slot.syncing = false;
+  carry_out(slot, Sync{});
+  if (slot.incarnation != incarnation) return;
+  Effects rest = std::move(slot.after_sync);
+  slot.after_sync = {};
+  perform(slot, rest, 0);
+  drain(slot);
 }
 
 // --- Inputs ---
@@ -237,63 +237,63 @@ void World::finish_sync(Seat& seat, std::uint32_t incarnation) {
 // A timer that is set again keeps its place in the queue if that comes sooner, and moves on when
 // its turn comes. Most are set again and again: with a place for each time a run of Raft takes a
 // twelfth longer.
-void World::schedule(const Seat& seat, Armed& armed, Time at) {
+void World::schedule(const NodeSlot& slot, Armed& armed, Time at) {
   armed.at = at;
   armed.number = queue_.take_number();
-  if (armed.queued == 0 || armed.queued_at > at) enqueue(seat, armed);
+  if (armed.queued == 0 || armed.queued_at > at) enqueue(slot, armed);
 }
 
-void World::enqueue(const Seat& seat, Armed& armed) {
+void World::enqueue(const NodeSlot& slot, Armed& armed) {
   armed.queued = armed.number;
   armed.queued_at = armed.at;
-  queue_.push({armed.at, armed.number, ItemKind::timer, index_of(seat)});
+  queue_.push({armed.at, armed.number, ItemKind::timer, index_of(slot)});
 }
 
-void World::turn_of_timer(Seat& seat, std::uint64_t item) {
-  const auto armed = std::find_if(seat.timers.begin(), seat.timers.end(),
+void World::turn_of_timer(NodeSlot& slot, std::uint64_t item) {
+  const auto armed = std::find_if(slot.timers.begin(), slot.timers.end(),
                                   [&](const Armed& one) { return one.queued == item; });
-  if (armed == seat.timers.end()) return;  // cancelled, or set to a sooner time since
-  if (armed->number != item) return enqueue(seat, *armed);
+  if (armed == slot.timers.end()) return;  // cancelled, or set to a sooner time since
+  if (armed->number != item) return enqueue(slot, *armed);
   armed->queued = 0;
-  expire(seat, item);
+  expire(slot, item);
 }
 
-void World::expire(Seat& seat, std::uint64_t number) {
-  const auto armed = std::find_if(seat.timers.begin(), seat.timers.end(),
+void World::expire(NodeSlot& slot, std::uint64_t number) {
+  const auto armed = std::find_if(slot.timers.begin(), slot.timers.end(),
                                   [&](const Armed& one) { return one.number == number; });
-  if (armed == seat.timers.end()) return;  // cancelled or set again since
-  if (!is_free(seat)) {
-    seat.waiting.push_back({.timer_number = number});
+  if (armed == slot.timers.end()) return;  // cancelled or set again since
+  if (!is_free(slot)) {
+    slot.waiting.push_back({.timer_number = number});
     return;
   }
   const SharedValue timer = std::move(armed->timer);
-  seat.timers.erase(armed);
-  const std::uint32_t incarnation = seat.incarnation;
-  if (watched_) happen({.kind = EventKind::timer, .node = seat.id, .timer = timer.get()});
-  if (seat.incarnation != incarnation) return;
-  handle(seat, [&](Node& node, AnyContext& context) { node.on_timer(context, timer); });
+  slot.timers.erase(armed);
+  const std::uint32_t incarnation = slot.incarnation;
+  if (watched_) happen({.kind = EventKind::timer, .node = slot.id, .timer = timer.get()});
+  if (slot.incarnation != incarnation) return;
+  handle(slot, [&](Node& node, AnyContext& context) { node.on_timer(context, timer); });
 }
 
-void World::deliver(Seat& seat, std::uint32_t flight) {
-  const NodeId from = seats_[flights_[flight].from].id;
+void World::deliver(NodeSlot& slot, std::uint32_t flight) {
+  const NodeId from = slots_[flights_[flight].from].id;
   const SharedValue message = std::move(flights_[flight].message);
   release_flight(flight);
-  const std::uint32_t incarnation = seat.incarnation;
+  const std::uint32_t incarnation = slot.incarnation;
   if (watched_) {
-    happen({.kind = EventKind::deliver, .node = seat.id, .peer = from, .message = message.get()});
+    happen({.kind = EventKind::deliver, .node = slot.id, .peer = from, .message = message.get()});
   }
-  if (seat.incarnation != incarnation) return;
-  handle(seat, [&](Node& node, AnyContext& context) { node.on_message(context, from, message); });
+  if (slot.incarnation != incarnation) return;
+  handle(slot, [&](Node& node, AnyContext& context) { node.on_message(context, from, message); });
 }
 
-void World::drain(Seat& seat) {
-  while (is_free(seat) && !seat.waiting.empty()) {
-    const Waiting next = seat.waiting.front();
-    seat.waiting.pop_front();
+void World::drain(NodeSlot& slot) {
+  while (is_free(slot) && !slot.waiting.empty()) {
+    const Waiting next = slot.waiting.front();
+    slot.waiting.pop_front();
     if (next.flight == no_flight) {
-      expire(seat, next.timer_number);
+      expire(slot, next.timer_number);
     } else {
-      deliver(seat, next.flight);
+      deliver(slot, next.flight);
     }
   }
 }

@@ -73,7 +73,7 @@ class World {
   void observe(Observer& observer) { observers_.push_back(&observer); }
 
   // The steps are taken one after the other; several scripts run side by side.
-  void add_script(std::vector<Step> steps) { scripts_.push_back({std::move(steps)}); }
+  void add_script(std::vector<ScriptStep> steps) { scripts_.push_back({std::move(steps)}); }
   std::size_t steps_taken(std::size_t script) const { return scripts_.at(script).next; }
 
   void start();
@@ -97,7 +97,7 @@ class World {
   void pass_to(Time time);
   // Something from outside the world happens to a node, unless that is down or paused.
   void happen_to(NodeId id, const std::function<void(Node&, AnyContext&)>& handler);
-  bool is_paused(NodeId id) const { return seats_[seat_index(id)].paused; }
+  bool is_paused(NodeId id) const { return slots_[slot_index(id)].paused; }
   bool is_stopped() const { return stopped_; }
   Roles& roles() { return roles_; }
 
@@ -127,7 +127,7 @@ class World {
     std::uint32_t flight = no_flight;
     std::uint64_t timer_number = 0;
   };
-  struct Seat {
+  struct NodeSlot {
     NodeId id{};
     NodeFactory factory;
     Random chance;  // from which each life's seed is drawn
@@ -155,7 +155,7 @@ class World {
     std::optional<Duration> again_after{};
   };
   static constexpr std::uint32_t no_flight = UINT32_MAX;
-  static constexpr std::uint32_t no_seat = UINT32_MAX;
+  static constexpr std::uint32_t no_slot = UINT32_MAX;
 
   void dispatch(const Item& item);
 
@@ -165,44 +165,44 @@ class World {
 
   // --- Nodes ---
 
-  void index_seats();
-  std::uint32_t seat_index(NodeId id) const;
-  static bool takes_part(const Seat& seat) { return seat.factory != nullptr; }
-  std::uint32_t index_of(const Seat& seat) const {
-    return static_cast<std::uint32_t>(&seat - seats_.data());
+  void index_slots();
+  std::uint32_t slot_index(NodeId id) const;
+  static bool takes_part(const NodeSlot& slot) { return slot.factory != nullptr; }
+  std::uint32_t index_of(const NodeSlot& slot) const {
+    return static_cast<std::uint32_t>(&slot - slots_.data());
   }
-  HandlerEnvironment moment_of(const Seat& seat) const;
+  HandlerEnvironment moment_of(const NodeSlot& slot) const;
 
   // Calls a handler and carries out what it asked for.
   template <typename Handler>
-  void handle(Seat& seat, Handler&& handler);
+  void handle(NodeSlot& slot, Handler&& handler);
 
-  void boot(Seat& seat, EventKind kind);
-  void perform(Seat& seat, Effects& effects, std::size_t first);
-  void carry_out(Seat& seat, Send& effect) { send(seat, effect.to, std::move(effect.message)); }
-  void carry_out(Seat& seat, SetTimer& effect);
-  void carry_out(Seat& seat, CancelTimer& effect);
-  void carry_out(Seat& seat, Write& effect);
-  void carry_out(Seat& seat, const Sync& effect);
-  void carry_out(Seat& seat, Emit& effect);
-  void carry_out(Seat& seat, Note& effect);
-  void begin_sync(Seat& seat, Effects& effects, std::size_t rest);
-  void finish_sync(Seat& seat, std::uint32_t incarnation);
+  void boot(NodeSlot& slot, EventKind kind);
+  void perform(NodeSlot& slot, Effects& effects, std::size_t first);
+  void carry_out(NodeSlot& slot, Send& effect) { send(slot, effect.to, std::move(effect.message)); }
+  void carry_out(NodeSlot& slot, SetTimer& effect);
+  void carry_out(NodeSlot& slot, CancelTimer& effect);
+  void carry_out(NodeSlot& slot, Write& effect);
+  void carry_out(NodeSlot& slot, const Sync& effect);
+  void carry_out(NodeSlot& slot, Emit& effect);
+  void carry_out(NodeSlot& slot, Note& effect);
+  void begin_sync(NodeSlot& slot, Effects& effects, std::size_t rest);
+  void finish_sync(NodeSlot& slot, std::uint32_t incarnation);
 
   // --- Inputs ---
 
-  void schedule(const Seat& seat, Armed& armed, Time at);
-  void enqueue(const Seat& seat, Armed& armed);
-  void turn_of_timer(Seat& seat, std::uint64_t item);
-  static bool is_free(const Seat& seat) { return !seat.paused && !seat.syncing; }
-  void expire(Seat& seat, std::uint64_t number);
-  void deliver(Seat& seat, std::uint32_t flight);
+  void schedule(const NodeSlot& slot, Armed& armed, Time at);
+  void enqueue(const NodeSlot& slot, Armed& armed);
+  void turn_of_timer(NodeSlot& slot, std::uint64_t item);
+  static bool is_free(const NodeSlot& slot) { return !slot.paused && !slot.syncing; }
+  void expire(NodeSlot& slot, std::uint64_t number);
+  void deliver(NodeSlot& slot, std::uint32_t flight);
   // Gives a node what waited for it, in the order in which it came.
-  void drain(Seat& seat);
+  void drain(NodeSlot& slot);
 
   // --- The network: world_network.cpp ---
 
-  void send(Seat& seat, NodeId to_id, SharedValue message);
+  void send(NodeSlot& slot, NodeId to_id, SharedValue message);
   [[noreturn]] void throw_unknown(NodeId sender, NodeId to) const;
   void launch(std::uint32_t from, std::uint32_t to, SharedValue message, Duration delay);
   void release_flight(std::uint32_t flight);
@@ -221,15 +221,15 @@ class World {
   std::string played_by(const std::string& word) const;
   std::vector<std::uint32_t> resolve(const std::string& word) const;
 
-  bool is_server(std::uint32_t index) const { return is_under_test(seats_[index].id); }
+  bool is_server(std::uint32_t index) const { return is_under_test(slots_[index].id); }
   unsigned connected_servers() const;
   bool clients_connected() const;
 
   void apply(const Fault& fault);
-  void apply_to(Seat& seat, const Fault& fault);
-  void crash(Seat& seat, EventKind kind);
-  void change_clock(Seat& seat, const Fault& fault);
-  void fire(Seat& seat, const std::string& timer_type);
+  void apply_to(NodeSlot& slot, const Fault& fault);
+  void crash(NodeSlot& slot, EventKind kind);
+  void change_clock(NodeSlot& slot, const Fault& fault);
+  void fire(NodeSlot& slot, const std::string& timer_type);
   void split(const Fault& fault);
   void heal();
   void change_message(const Fault& fault);
@@ -243,7 +243,7 @@ class World {
   bool watched_ = false;  // without observers and scripts, a run pays nothing for its events
   WorldCounts counts_;
   std::uint64_t inputs_before_now_ = 0;
-  std::vector<Seat> seats_;
+  std::vector<NodeSlot> slots_;
   Network network_;
   std::vector<Observer*> observers_;
   std::vector<Script> scripts_;
@@ -256,7 +256,7 @@ class World {
   std::size_t in_flight_count_ = 0;
   Leaving* leaving_ = nullptr;  // while observers are told of a send
   Effects spare_effects_;
-  std::array<std::vector<std::uint32_t>, 256> seat_of_;
+  std::array<std::vector<std::uint32_t>, 256> slot_of_;
 };
 
 }  // namespace dsys::simulator

@@ -83,17 +83,17 @@ std::string World::played_by(const std::string& word) const {
 
 unsigned World::connected_servers() const {
   std::vector<std::uint32_t> servers;
-  for (std::uint32_t i = 0; i < seats_.size(); ++i) {
-    if (is_server(i) && seats_[i].node != nullptr && !seats_[i].paused) servers.push_back(i);
+  for (std::uint32_t i = 0; i < slots_.size(); ++i) {
+    if (is_server(i) && slots_[i].node != nullptr && !slots_[i].paused) servers.push_back(i);
   }
   return network_.largest_group(servers);
 }
 
 bool World::clients_connected() const {
-  for (std::uint32_t client = 0; client < seats_.size(); ++client) {
-    if (is_server(client) || !takes_part(seats_[client])) continue;
-    if (seats_[client].paused) return false;
-    for (std::uint32_t server = 0; server < seats_.size(); ++server) {
+  for (std::uint32_t client = 0; client < slots_.size(); ++client) {
+    if (is_server(client) || !takes_part(slots_[client])) continue;
+    if (slots_[client].paused) return false;
+    for (std::uint32_t server = 0; server < slots_.size(); ++server) {
       if (is_server(server) && !network_.works_between(client, server)) return false;
     }
   }
@@ -104,8 +104,8 @@ bool World::clients_connected() const {
 
 std::vector<std::uint32_t> World::resolve(const std::string& word) const {
   std::vector<std::uint32_t> found;
-  for (std::uint32_t i = 0; i < seats_.size(); ++i) {
-    if (names(word, seats_[i].id)) found.push_back(i);
+  for (std::uint32_t i = 0; i < slots_.size(); ++i) {
+    if (names(word, slots_[i].id)) found.push_back(i);
   }
   return found;
 }
@@ -124,7 +124,7 @@ void World::apply(const Fault& fault) {
     case FaultKind::clock_rate:
     case FaultKind::clock_jump:
     case FaultKind::fire:
-      for (const std::uint32_t index : resolve(fault.node)) apply_to(seats_[index], fault);
+      for (const std::uint32_t index : resolve(fault.node)) apply_to(slots_[index], fault);
       return;
     case FaultKind::split:
     case FaultKind::isolate:
@@ -143,59 +143,59 @@ void World::apply(const Fault& fault) {
   }
 }
 
-void World::apply_to(Seat& seat, const Fault& fault) {
-  const std::string name = to_string(seat.id);
-  const bool is_up = seat.node != nullptr;
+void World::apply_to(NodeSlot& slot, const Fault& fault) {
+  const std::string name = to_string(slot.id);
+  const bool is_up = slot.node != nullptr;
   if (fault.kind == FaultKind::clock_rate || fault.kind == FaultKind::clock_jump) {
-    return change_clock(seat, fault);
+    return change_clock(slot, fault);
   }
   if (fault.kind == FaultKind::restart) {
-    if (is_up || !takes_part(seat)) return;
-    return boot(seat, EventKind::restart);
+    if (is_up || !takes_part(slot)) return;
+    return boot(slot, EventKind::restart);
   }
   if (!is_up) return;
   switch (fault.kind) {
     case FaultKind::crash:
-      return crash(seat, EventKind::crash);
+      return crash(slot, EventKind::crash);
     case FaultKind::power_loss:
-      return crash(seat, EventKind::power_loss);
+      return crash(slot, EventKind::power_loss);
     case FaultKind::pause:
-      if (seat.paused) return;
-      seat.paused = true;
+      if (slot.paused) return;
+      slot.paused = true;
       return say(name + " pauses: it does nothing, and does not know");
     case FaultKind::resume:
-      if (!seat.paused) return;
-      seat.paused = false;
+      if (!slot.paused) return;
+      slot.paused = false;
       say(name + " resumes");
-      return drain(seat);
+      return drain(slot);
     case FaultKind::fire:
-      return fire(seat, fault.types[0]);
+      return fire(slot, fault.types[0]);
     default:
       return;
   }
 }
 
-void World::crash(Seat& seat, EventKind kind) {
-  const std::size_t lost = seat.disk.size() - seat.synced;
-  ++seat.incarnation;
-  seat.node.reset();
-  seat.paused = false;
-  seat.syncing = false;
-  seat.timers.clear();
-  seat.after_sync.clear();
-  for (const Waiting& one : std::exchange(seat.waiting, {})) {
+void World::crash(NodeSlot& slot, EventKind kind) {
+  const std::size_t lost = slot.disk.size() - slot.synced;
+  ++slot.incarnation;
+  slot.node.reset();
+  slot.paused = false;
+  slot.syncing = false;
+  slot.timers.clear();
+  slot.after_sync.clear();
+  for (const Waiting& one : std::exchange(slot.waiting, {})) {
     if (one.flight != no_flight) lose_flight(one.flight, "the node is down");
   }
   for (Flight& one : flights_) {
     const bool breaks_off = options_.clients_connect && one.message != nullptr &&
-                            one.to == index_of(seat) && !is_server(one.from);
+                            one.to == index_of(slot) && !is_server(one.from);
     if (!breaks_off) continue;
-    lose(seats_[one.from].id, seat.id, *one.message, "its connection is gone");
+    lose(slots_[one.from].id, slot.id, *one.message, "its connection is gone");
     one.message = nullptr;  // nothing will arrive
   }
-  const std::string name = to_string(seat.id);
+  const std::string name = to_string(slot.id);
   if (kind == EventKind::power_loss) {
-    seat.disk.resize(seat.synced);
+    slot.disk.resize(slot.synced);
     const std::string unsynced =
         lost == 1 ? "is a record" : "are " + std::to_string(lost) + " records";
     say(name + " loses power: its memory is gone" +
@@ -203,35 +203,35 @@ void World::crash(Seat& seat, EventKind kind) {
   } else {
     say(name + " crashes: its memory is gone, its disk stays");
   }
-  happen({.kind = kind, .node = seat.id});
+  happen({.kind = kind, .node = slot.id});
 }
 
-void World::change_clock(Seat& seat, const Fault& fault) {
+void World::change_clock(NodeSlot& slot, const Fault& fault) {
   if (fault.kind == FaultKind::clock_jump) {
-    seat.clock.wall_offset += fault.duration;
-    return say("the date of " + to_string(seat.id) + " jumps by " + to_string(fault.duration));
+    slot.clock.wall_offset += fault.duration;
+    return say("the date of " + to_string(slot.id) + " jumps by " + to_string(fault.duration));
   }
-  seat.clock.run_at(fault.percent, now_);
-  say("the clock of " + to_string(seat.id) + " now runs at " + std::to_string(fault.percent) + "%");
-  for (Armed& armed : seat.timers) {
-    const Duration left = std::max<Duration>(armed.due - seat.clock.at(now_), 0ns);
-    schedule(seat, armed, now_ + seat.clock.world_duration(left));
+  slot.clock.run_at(fault.percent, now_);
+  say("the clock of " + to_string(slot.id) + " now runs at " + std::to_string(fault.percent) + "%");
+  for (Armed& armed : slot.timers) {
+    const Duration left = std::max<Duration>(armed.due - slot.clock.at(now_), 0ns);
+    schedule(slot, armed, now_ + slot.clock.world_duration(left));
   }
 }
 
-void World::fire(Seat& seat, const std::string& timer_type) {
-  for (Armed& armed : seat.timers) {
+void World::fire(NodeSlot& slot, const std::string& timer_type) {
+  for (Armed& armed : slot.timers) {
     if (armed.timer->type_name() != timer_type) continue;
-    return schedule(seat, armed, now_);
+    return schedule(slot, armed, now_);
   }
-  say(to_string(seat.id) + " has no timer " + timer_type + " running: nothing happens");
+  say(to_string(slot.id) + " has no timer " + timer_type + " running: nothing happens");
 }
 
 void World::split(const Fault& fault) {
   network_.join_all();
   if (fault.kind == FaultKind::isolate) {
-    for (std::uint32_t i = 0; i < seats_.size(); ++i) {
-      network_.put(i, names(fault.node, seats_[i].id) ? 0 : 1);
+    for (std::uint32_t i = 0; i < slots_.size(); ++i) {
+      network_.put(i, names(fault.node, slots_[i].id) ? 0 : 1);
     }
     return say("the network splits: " + played_by(fault.node) + " is alone");
   }
@@ -242,7 +242,7 @@ void World::split(const Fault& fault) {
       for (const std::uint32_t index : resolve(word)) {
         if (word == "*" && network_.is_in_a_group(index)) continue;  // `*` is who is left over
         network_.put(index, static_cast<int>(group));
-        members += (members.empty() ? "" : ",") + to_string(seats_[index].id);
+        members += (members.empty() ? "" : ",") + to_string(slots_[index].id);
       }
     }
     text += (text.empty() ? "" : " | ") + members;

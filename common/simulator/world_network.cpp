@@ -11,24 +11,24 @@
 namespace dsys::simulator {
 
 // What has left travels on, even if a script fells the sender at this very event.
-void World::send(Seat& seat, NodeId to_id, SharedValue message) {
+void World::send(NodeSlot& slot, NodeId to_id, SharedValue message) {
   ++counts_.sends;
-  const std::uint32_t from = index_of(seat);
-  const std::uint32_t to = seat_index(to_id);
+  const std::uint32_t from = index_of(slot);
+  const std::uint32_t to = slot_index(to_id);
   Leaving leaving;
   if (watched_) {
     Leaving* const other = std::exchange(leaving_, &leaving);
-    happen({.kind = EventKind::send, .node = seat.id, .peer = to_id, .message = message.get()});
+    happen({.kind = EventKind::send, .node = slot.id, .peer = to_id, .message = message.get()});
     leaving_ = other;
   }
-  if (to == no_seat) throw_unknown(seat.id, to_id);
+  if (to == no_slot) throw_unknown(slot.id, to_id);
   LinkState& state = network_.link_of(from, to);
   const Link& link = state.link;
-  if (!network_.connected(from, to)) return lose(seat.id, to_id, *message, "the network is split");
+  if (!network_.connected(from, to)) return lose(slot.id, to_id, *message, "the network is split");
   const Duration delay = link.delay.draw(state.random) + link.extra + leaving.extra;
   const bool lost = state.random.chance(link.loss_percent);
   if (leaving.is_lost || (lost && link.loses(message->type_name()))) {
-    return lose(seat.id, to_id, *message, "lost on the way");
+    return lose(slot.id, to_id, *message, "lost on the way");
   }
   Duration held_back{};
   if (state.random.chance(link.reorder_percent)) {
@@ -44,7 +44,7 @@ void World::send(Seat& seat, NodeId to_id, SharedValue message) {
 
 void World::throw_unknown(NodeId sender, NodeId to) const {
   std::string names;
-  for (const Seat& seat : seats_) names += (names.empty() ? "" : ", ") + to_string(seat.id);
+  for (const NodeSlot& slot : slots_) names += (names.empty() ? "" : ", ") + to_string(slot.id);
   throw NodeFailure(sender,
                     "sends to " + to_string(to) + ", which does not exist; there are " + names);
 }
@@ -76,7 +76,7 @@ void World::lose(NodeId from, NodeId to, const AnyValue& message, std::string_vi
 void World::lose_flight(std::uint32_t flight, std::string_view why) {
   const Flight lost = std::move(flights_[flight]);
   release_flight(flight);
-  lose(seats_[lost.from].id, seats_[lost.to].id, *lost.message, why);
+  lose(slots_[lost.from].id, slots_[lost.to].id, *lost.message, why);
 }
 
 void World::arrive(std::uint32_t flight) {
@@ -89,12 +89,12 @@ void World::arrive(std::uint32_t flight) {
     return;
   }
   if (!network_.connected(from, to)) return lose_flight(flight, "the network is split");
-  Seat& seat = seats_[to];
-  if (seat.node == nullptr) return lose_flight(flight, "the node is down");
-  if (is_free(seat)) {
-    deliver(seat, flight);
+  NodeSlot& slot = slots_[to];
+  if (slot.node == nullptr) return lose_flight(flight, "the node is down");
+  if (is_free(slot)) {
+    deliver(slot, flight);
   } else {
-    seat.waiting.push_back({.flight = flight});
+    slot.waiting.push_back({.flight = flight});
   }
 }
 

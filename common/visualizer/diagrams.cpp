@@ -172,10 +172,10 @@ visualizer::Sight sight_of_run(const problem::Problem& problem,
           .films = visualizer::films_of_run(problem, request, tab_name(choice))};
 }
 
-visualizer::Sight sight_of_way(const problem::Problem& problem,
-                               const problem::ImplementationChoice& choice,
-                               problem::ExploreRequest request,
-                               const std::vector<std::string>& steps) {
+visualizer::Sight sight_of_path(const problem::Problem& problem,
+                                const problem::ImplementationChoice& choice,
+                                problem::ExploreRequest request,
+                                const std::vector<std::string>& steps) {
   const model_checker::Exploration& exploration = *find_exploration(problem, request.exploration);
   choice.play_in(request);
   return {.title = fmt::format("{}: search {}", problem.title, exploration.name),
@@ -184,7 +184,7 @@ visualizer::Sight sight_of_way(const problem::Problem& problem,
                                choice.text(), exploration.title),
           .command = fmt::format("dsys {} check --explore {} --impl {}", problem.name,
                                  exploration.name, shell_quote(choice.word())),
-          .films = visualizer::films_of_way(problem, request, steps, tab_name(choice))};
+          .films = visualizer::films_of_path(problem, request, steps, tab_name(choice))};
 }
 
 }  // namespace dsys::visualizer

@@ -61,9 +61,9 @@ visualizer::Sight sight_of_run(const problem::Problem& problem,
                                const problem::ImplementationChoice& choice,
                                const narration::RunSpec& options,
                                const std::vector<std::string_view>& properties = {});
-visualizer::Sight sight_of_way(const problem::Problem& problem,
-                               const problem::ImplementationChoice& choice,
-                               problem::ExploreRequest request,
-                               const std::vector<std::string>& steps);
+visualizer::Sight sight_of_path(const problem::Problem& problem,
+                                const problem::ImplementationChoice& choice,
+                                problem::ExploreRequest request,
+                                const std::vector<std::string>& steps);
 
 }  // namespace dsys::visualizer

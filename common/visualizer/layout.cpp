@@ -84,10 +84,10 @@ class Placing {
 
   // A message is drawn if a row is of the handler that sent it, or of the one that it came to.
   void add_arrow(std::size_t sending, std::size_t end, Arrow::Fate fate) {
-    const auto arrival = fate == Arrow::Fate::is_under_way ? std::nullopt : row_near(end);
+    const auto arrival = fate == Arrow::Fate::is_in_flight ? std::nullopt : row_near(end);
     if (!arrival && !row_near(sending)) return;
     const double top = height_of(sending);
-    const double bottom = fate == Arrow::Fate::is_under_way ? top + 0.45 : height_of(end);
+    const double bottom = fate == Arrow::Fate::is_in_flight ? top + 0.45 : height_of(end);
     layout_.arrows.push_back({.sending = sending,
                               .end = end,
                               .top = top,
@@ -109,7 +109,7 @@ class Placing {
     }
     for (std::size_t i = 0; i < frames_.size(); ++i) {
       if (frames_[i].entry.kind != EventKind::send || has_ended[i]) continue;
-      add_arrow(i, i, Arrow::Fate::is_under_way);
+      add_arrow(i, i, Arrow::Fate::is_in_flight);
     }
   }
 

@@ -13,7 +13,7 @@
 namespace dsys::visualizer {
 
 struct Arrow {
-  enum class Fate : std::uint8_t { arrives, is_lost, is_under_way };
+  enum class Fate : std::uint8_t { arrives, is_lost, is_in_flight };
 
   std::size_t sending = 0;  // frames
   std::size_t end = 0;      // the sending again while it is under way

@@ -174,7 +174,7 @@ Film film_of_run(const problem::Problem& problem, simulator::Scenario scenario,
   Camera camera(narration::phrases_of(problem));
   narration::Watch watch(problem, scenario);
   Watching watching(camera, watch);
-  scenario.cast = camera.watching(std::move(scenario.cast));
+  scenario.topology = camera.watching(std::move(scenario.topology));
   request.scenario = scenario.name;
   request.observer = &watching;
   problem::Problem watched = problem;
@@ -217,20 +217,20 @@ void mark_parting(const Film& other, Film& reference) {
 
 problem::Problem watched_by(Camera& camera, problem::Problem problem) {
   for (model_checker::Exploration& one : problem.explorations) {
-    one.cast = camera.watching(std::move(one.cast));
+    one.topology = camera.watching(std::move(one.topology));
   }
   return problem;
 }
 
-Film film_of_way(const problem::Problem& problem, const problem::ExploreRequest& request,
-                 const std::vector<std::string>& steps, const std::string& name) {
+Film film_of_path(const problem::Problem& problem, const problem::ExploreRequest& request,
+                  const std::vector<std::string>& steps, const std::string& name) {
   try {
     FilmedGame filmed(problem, request);
-    problem::Moves way;
-    for (const std::string& step : steps) (void)filmed.game().extend(way, step);
-    Film film = filmed.film_of(way, name);
-    if (way.size() < steps.size() && !film.is_broken) {
-      film.point += fmt::format(" Of the {} moves, it can take {}.", steps.size(), way.size());
+    problem::Moves schedule;
+    for (const std::string& step : steps) (void)filmed.game().extend(schedule, step);
+    Film film = filmed.film_of(schedule, name);
+    if (schedule.size() < steps.size() && !film.is_broken) {
+      film.point += fmt::format(" Of the {} moves, it can take {}.", steps.size(), schedule.size());
     }
     return film;
   } catch (const NodeFailure& error) {
@@ -303,18 +303,18 @@ void tell_reference(const narration::FlawStory& told, const Film& flawed, Film& 
 FilmedGame::FilmedGame(const problem::Problem& problem, const problem::ExploreRequest& request)
     : camera_(narration::phrases_of(problem)), game_(watched_by(camera_, problem), request) {}
 
-Film FilmedGame::film_of(const problem::Moves& way, const std::string& name) {
-  const problem::Path path = game_.told(way, &camera_);
+Film FilmedGame::film_of(const problem::Moves& schedule, const std::string& name) {
+  const problem::Path path = game_.told(schedule, &camera_);
   Film film = camera_.take();
   film.name = name;
   film.has_clock = false;
   const auto is_told = [](const Frame& one) { return one.is_told; };
-  const bool is_opening_told =
+  const bool is_prefix_told =
       std::any_of(film.frames.begin(), film.frames.end(),
                   [](const Frame& one) { return one.is_told && one.entry.time == 0ms; });
   for (std::size_t i = 0; i < film.frames.size(); ++i) {
     Frame& one = film.frames[i];
-    if (one.entry.time == 0ms && is_opening_told) continue;
+    if (one.entry.time == 0ms && is_prefix_told) continue;
     const EventKind kind = one.entry.kind;
     const bool is_step =
         kind == EventKind::deliver || kind == EventKind::timer || kind == EventKind::lose;
@@ -339,14 +339,14 @@ std::vector<Film> films_of_run(const problem::Problem& problem, const problem::R
   return films;
 }
 
-std::vector<Film> films_of_way(const problem::Problem& problem,
-                               const problem::ExploreRequest& request,
-                               const std::vector<std::string>& steps, const std::string& name) {
-  std::vector<Film> films{film_of_way(problem, request, steps, name)};
+std::vector<Film> films_of_path(const problem::Problem& problem,
+                                const problem::ExploreRequest& request,
+                                const std::vector<std::string>& steps, const std::string& name) {
+  std::vector<Film> films{film_of_path(problem, request, steps, name)};
   if (!request.variant && !request.program) return films;
-  films.push_back(film_of_way(problem,
-                              {.exploration = request.exploration, .opening = request.opening},
-                              steps, std::string(reference_name)));
+  films.push_back(film_of_path(problem,
+                               {.exploration = request.exploration, .prefix = request.prefix},
+                               steps, std::string(reference_name)));
   if (!request.program) mark_parting(films[0], films[1]);
   return films;
 }
@@ -364,8 +364,8 @@ Sight sight_of_flaw(const problem::Problem& problem, const properties::Flaw& fla
               .command = fmt::format("dsys {} break {}", problem.name, flaw.name())};
   if (told.search != nullptr) {
     sight.films =
-        films_of_way(problem, {.exploration = std::string(told.search->name), .variant = id},
-                     told.explored.path.steps, "the flaw");
+        films_of_path(problem, {.exploration = std::string(told.search->name), .variant = id},
+                      told.explored.path.steps, "the flaw");
   } else {
     const problem::RunRequest request{
         .variant = id, .properties = {told.verdict.text.id}, .options = {.seed = told.seed}};

@@ -18,9 +18,9 @@ std::vector<Film> films_of_run(const problem::Problem& problem, const problem::R
                                const std::string& name);
 
 // The same of a way through a search; the reference leaves out the steps that it cannot take.
-std::vector<Film> films_of_way(const problem::Problem& problem,
-                               const problem::ExploreRequest& request,
-                               const std::vector<std::string>& steps, const std::string& name);
+std::vector<Film> films_of_path(const problem::Problem& problem,
+                                const problem::ExploreRequest& request,
+                                const std::vector<std::string>& steps, const std::string& name);
 
 // A flaw as its story tells it, with its mistake marked.
 Sight sight_of_flaw(const problem::Problem& problem, const properties::Flaw& flaw,
@@ -34,7 +34,7 @@ class FilmedGame {
 
   problem::Game& game() { return game_; }
   const narration::Phrases& phrases() const { return camera_.phrases(); }
-  Film film_of(const problem::Moves& way, const std::string& name);
+  Film film_of(const problem::Moves& schedule, const std::string& name);
 
  private:
   Camera camera_;

@@ -79,29 +79,30 @@ std::string sentence_of(const narration::Phrases& phrases, const trace::Entry& e
   }
 }
 
-simulator::MakeCast Camera::watching(simulator::MakeCast cast) {
-  return [this, cast = std::move(cast)](const Implementation& players, unsigned nodes) {
-    simulator::Cast all = cast(players, nodes);
-    for (simulator::Participant& one : all) {
-      if (!one.factory) continue;
-      one.factory = [this, factory = std::move(one.factory)]() -> std::unique_ptr<Node> {
-        return std::make_unique<WatchedNode>(factory(), *this);
+simulator::MakeTopology Camera::watching(simulator::MakeTopology topology) {
+  return
+      [this, topology = std::move(topology)](const Implementation& implementation, unsigned nodes) {
+        simulator::Topology all = topology(implementation, nodes);
+        for (simulator::Participant& one : all) {
+          if (!one.factory) continue;
+          one.factory = [this, factory = std::move(one.factory)]() -> std::unique_ptr<Node> {
+            return std::make_unique<WatchedNode>(factory(), *this);
+          };
+        }
+        return all;
       };
-    }
-    return all;
-  };
 }
 
 void Camera::inspect(NodeId id, const Node& node) {
-  Seat& seat = reel_.seats[id];
-  if (!std::exchange(seat.is_awaited, false)) return;
+  NodeSlot& slot = reel_.slots[id];
+  if (!std::exchange(slot.is_awaited, false)) return;
   std::vector<Inspected> fields;
   node.inspect(fields);
   for (Inspected& one : fields) {
-    const auto [known, is_new] = seat.fields.emplace(one.name, one.text);
+    const auto [known, is_new] = slot.fields.emplace(one.name, one.text);
     if (!is_new && known->second == one.text) continue;
     known->second = one.text;
-    reel_.film.changes.push_back({seat.turn, std::move(one.name), std::move(one.text)});
+    reel_.film.changes.push_back({slot.turn, std::move(one.name), std::move(one.text)});
   }
 }
 
@@ -114,11 +115,11 @@ void Camera::observe(const Event& event) {
               .is_told = trace::belongs_to(trace::Detail::story, event.kind)};
   frame.sentence = sentence_of(phrases_, frame.entry);
   if (calls_handler(event.kind)) {
-    Seat& seat = reel_.seats[event.node];
-    seat.turn = frames.size();
-    seat.is_awaited = true;
+    NodeSlot& slot = reel_.slots[event.node];
+    slot.turn = frames.size();
+    slot.is_awaited = true;
   }
-  if (is_effect(event.kind)) frame.turn = reel_.seats[event.node].turn;
+  if (is_effect(event.kind)) frame.turn = reel_.slots[event.node].turn;
   if (event.message != nullptr) follow_message(frame);
   frames.push_back(std::move(frame));
 }
@@ -131,17 +132,17 @@ void Camera::follow_message(Frame& frame) {
   const trace::Entry& entry = frame.entry;
   const std::size_t place = reel_.film.frames.size();
   if (entry.kind == EventKind::send) {
-    return reel_.mail[{entry.node, entry.peer, entry.type + entry.json}].under_way.push_back(place);
+    return reel_.mail[{entry.node, entry.peer, entry.type + entry.json}].in_flight.push_back(place);
   }
   Mail& mail = reel_.mail[{entry.peer, entry.node, entry.type + entry.json}];
-  if (mail.under_way.empty()) {
+  if (mail.in_flight.empty()) {
     frame.sending = mail.last;
-  } else if (entry.kind == EventKind::lose && mail.under_way.back() + 2 >= place) {
-    frame.sending = mail.under_way.back();  // as it leaves; a fault may have said so in between
-    mail.under_way.pop_back();
+  } else if (entry.kind == EventKind::lose && mail.in_flight.back() + 2 >= place) {
+    frame.sending = mail.in_flight.back();  // as it leaves; a fault may have said so in between
+    mail.in_flight.pop_back();
   } else {
-    frame.sending = mail.last = mail.under_way.front();
-    mail.under_way.pop_front();
+    frame.sending = mail.last = mail.in_flight.front();
+    mail.in_flight.pop_front();
   }
 }
 

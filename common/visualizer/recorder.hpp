@@ -23,7 +23,7 @@ class Camera final : public Observer {
   explicit Camera(narration::Phrases phrases) : phrases_(std::move(phrases)) {}
 
   // The same nodes, each inspected after each handler. They must not outlive the camera.
-  simulator::MakeCast watching(simulator::MakeCast cast);
+  simulator::MakeTopology watching(simulator::MakeTopology topology);
   void inspect(NodeId id, const Node& node);
 
   void observe(const Event& event) override;
@@ -37,17 +37,17 @@ class Camera final : public Observer {
  private:
   // Equal messages between the same two nodes. They are taken to arrive in order.
   struct Mail {
-    std::deque<std::size_t> under_way;
+    std::deque<std::size_t> in_flight;
     std::optional<std::size_t> last;  // that arrived: it may come once more
   };
-  struct Seat {
+  struct NodeSlot {
     std::size_t turn = 0;
     bool is_awaited = false;  // a search also calls handlers for ways that it does not tell
     std::map<std::string, std::string> fields;
   };
   struct Reel {
     Film film;
-    std::map<NodeId, Seat> seats;
+    std::map<NodeId, NodeSlot> slots;
     std::map<std::tuple<NodeId, NodeId, std::string>, Mail> mail;
     bool is_cut = false;
   };

@@ -106,8 +106,8 @@ class Drawing {
                            x, top, across, down, more, '\n');
   }
 
-  void path(const std::string& way, std::string_view colour, std::string_view more) {
-    shapes_ += fmt::format(R"(<path d="{}" stroke="{}" {}/>{})", way, colour, more, '\n');
+  void path(const std::string& path_data, std::string_view colour, std::string_view more) {
+    shapes_ += fmt::format(R"(<path d="{}" stroke="{}" {}/>{})", path_data, colour, more, '\n');
   }
 
   void add_lines(std::string_view words, std::size_t columns, std::string_view colour,

@@ -10,9 +10,9 @@ namespace {
 
 void add_nodes(simulator::World& world) {
   const Client client{.records = 1'000'000'000, .pause = 2ms, .keys = 1000};
-  const Play play{
+  const ScenarioConfig setup{
       .given = {.brokers = 3}, .config = {.partitions = 6}, .clients = {client, client}};
-  for (const simulator::Participant& one : cast_of(reference(), 3, play))
+  for (const simulator::Participant& one : topology_of(reference(), 3, setup))
     world.add(one.id, one.factory);
 }
 

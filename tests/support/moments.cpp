@@ -90,10 +90,10 @@ struct Told {
 // Watches one run.
 class MomentWatch final : public Observer {
  public:
-  MomentWatch(const simulator::Cast& cast, const fault_injection::FaultDurations& fault_durations,
-              const Told& told, Met& met)
+  MomentWatch(const simulator::Topology& topology,
+              const fault_injection::FaultDurations& fault_durations, const Told& told, Met& met)
       : fault_durations_(fault_durations), told_(told), met_(met) {
-    for (const simulator::Participant& one : cast) {
+    for (const simulator::Participant& one : topology) {
       if (is_under_test(one.id) && !one.is_scripted) lives_[one.id];
     }
   }
@@ -212,7 +212,7 @@ Met met_in_grade(const problem::Problem& problem, const Told& told) {
   const auto watched = [&](const grading::GradedRun& run) -> grading::Outcome {
     if (run.kind == grading::RunKind::search) return {};
     const simulator::Scenario& scenario = scenario_named(problem, run.scenario);
-    MomentWatch watch(scenario.cast(problem.reference, scenario.nodes), problem.fault_durations,
+    MomentWatch watch(scenario.topology(problem.reference, scenario.nodes), problem.fault_durations,
                       told, met);
     return {problem.run(scenario, problem.reference,
                         problem::properties_named(problem.properties, run.properties),

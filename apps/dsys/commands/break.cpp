@@ -210,8 +210,8 @@ const model_checker::Exploration* search_for(const problem::Problem& problem,
                                              const BreakOptions& options) {
   const bool wants_schedule = options.scheduled || options.form.has_value();
   if (wants_schedule || !options.property.empty()) return nullptr;
-  const bool wants_way = options.searched || !options.save.empty();
-  if (flaw.exploration.empty() && wants_way) return nearest_violation(problem, flaw);
+  const bool wants_counterexample = options.searched || !options.save.empty();
+  if (flaw.exploration.empty() && wants_counterexample) return nearest_violation(problem, flaw);
   return find_exploration(problem, flaw.exploration);
 }
 
@@ -226,11 +226,11 @@ int break_by_search(const problem::Problem& problem, const properties::Flaw& fla
   const properties::Verdict& verdict = *found.path.broken;
   const std::string implementation = fmt::format("flaw:{}", flaw.id);
   if (!options.save.empty()) {
-    model_checker::save_way(options.save, {.problem = std::string(problem.name),
-                                           .exploration = std::string(exploration.name),
-                                           .opening = exploration.opening_text(),
-                                           .implementation = implementation,
-                                           .steps = found.path.steps});
+    model_checker::save_counterexample(options.save, {.problem = std::string(problem.name),
+                                                      .exploration = std::string(exploration.name),
+                                                      .prefix = exploration.prefix_text(),
+                                                      .implementation = implementation,
+                                                      .steps = found.path.steps});
   }
   if (options.json) {
     Json document = {{"flaw", flaw.id}, {"story", flaw.story}};
@@ -250,10 +250,10 @@ int break_by_search(const problem::Problem& problem, const properties::Flaw& fla
                                  counted(found.path.steps.size(), "step"),
                                  counted(found.outcome.counts.states, "state")));
   terminal.line();
-  narration::print_way(found.path, terminal);
+  narration::print_counterexample(found.path, terminal);
   terminal.line();
   narration::print_broken(verdict, narration::at_step(verdict), terminal);
-  narration::print_reference_way(problem, exploration, found.path, terminal);
+  narration::print_reference_path(problem, exploration, found.path, terminal);
   terminal.line();
   const properties::Exposure& exposure = flaw.exposures.front();
   terminal.paragraph(

@@ -206,9 +206,9 @@ void print_explored(const problem::Problem& problem, const model_checker::Explor
   narration::print_exploration(exploration, terminal);
   terminal.paragraph(fmt::format("A shortest way to the violation, {}:",
                                  counted(explored.path.steps.size(), "step")));
-  narration::print_way(explored.path, terminal);
+  narration::print_counterexample(explored.path, terminal);
   terminal.line();
-  narration::print_end_of_way(explored.path, terminal);
+  narration::print_end_of_path(explored.path, terminal);
   if (options.save.empty()) {
     const std::string word = shell_quote(options.implementation);
     terminal.paragraph(
@@ -328,15 +328,15 @@ void check_orders(const problem::Problem& problem, const problem::Implementation
     findings.states += result.outcome.counts.states;
     findings.transitions += result.outcome.counts.transitions;
     const bool is_first = !findings.violation;
-    const bool has_way = result.outcome.end == model_checker::SearchEnd::violation;
-    findings.violation = findings.violation || has_way || result.failure;
-    if (has_way) findings.ways.emplace_back(one, result.path);
-    if (has_way && is_first && !options.save.empty()) {
-      model_checker::save_way(options.save, {.problem = std::string(problem.name),
-                                             .exploration = std::string(one->name),
-                                             .opening = one->opening_text(),
-                                             .implementation = options.implementation,
-                                             .steps = result.path.steps});
+    const bool has_counterexample = result.outcome.end == model_checker::SearchEnd::violation;
+    findings.violation = findings.violation || has_counterexample || result.failure;
+    if (has_counterexample) findings.ways.emplace_back(one, result.path);
+    if (has_counterexample && is_first && !options.save.empty()) {
+      model_checker::save_counterexample(options.save, {.problem = std::string(problem.name),
+                                                        .exploration = std::string(one->name),
+                                                        .prefix = one->prefix_text(),
+                                                        .implementation = options.implementation,
+                                                        .steps = result.path.steps});
     }
     if (options.json) {
       Json json = narration::exploration_members(*one, result);
@@ -394,9 +394,9 @@ int check_and_draw(const problem::Problem& problem, const CheckOptions& options,
                                      : "Nothing was found that breaks a guarantee."};
   for (const narration::FailureSummary& one : findings.breakdowns)
     album.sights.push_back(sight_of_failure_summary(problem, choice, one));
-  for (const auto& [search, way] : findings.ways) {
-    album.sights.push_back(visualizer::sight_of_way(
-        problem, choice, {.exploration = std::string(search->name)}, way.steps));
+  for (const auto& [search, counterexample] : findings.ways) {
+    album.sights.push_back(visualizer::sight_of_path(
+        problem, choice, {.exploration = std::string(search->name)}, counterexample.steps));
   }
   terminal.flush();  // whatever becomes of the files
   pictures.draw(album, terminal);

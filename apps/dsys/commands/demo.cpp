@@ -158,7 +158,7 @@ class Showing final : public Observer {
     const problem::Recording recording = run();
     if (is_story) {
       lanes_ = narration::Lanes::begin(options_.lanes, options_.form,
-                                       narration::Lanes::cast_of(nodes_, story_), terminal_);
+                                       narration::Lanes::topology_of(nodes_, story_), terminal_);
       narration::print_story(story_, demo_story_lines_max, lanes_, terminal_);
     }
     if (options_.form != narration::TraceForm::none) terminal_.line();

@@ -11,8 +11,8 @@
 #include "common/core/exit_status.hpp"
 #include "common/formats/statements.hpp"
 #include "common/narration/run_report.hpp"
-#include "common/problem/casting.hpp"
 #include "common/problem/problem.hpp"
+#include "common/problem/topology_syntax.hpp"
 #include "common/terminal/paging.hpp"
 #include "common/terminal/terminal.hpp"
 #include "common/trace/value_text.hpp"
@@ -218,7 +218,7 @@ class ShapeTeller {
   std::size_t told_ = 0;
 };
 
-void print_cast_word(const problem::CastWord& word, ShapeTeller& shapes,
+void print_cast_word(const problem::TopologyKeyword& word, ShapeTeller& shapes,
                      terminal::Terminal& terminal) {
   std::string_view usage = word.usage;
   const std::string_view name = take_until(usage, ' ');
@@ -257,7 +257,7 @@ int print_cast_help(const problem::Problem& problem, terminal::Terminal& termina
       "if you leave them out. The first ones need no name, if they keep their order; a name alone "
       "means true; 3*VALUE in a list is that value three times.");
   ShapeTeller shapes;
-  for (const problem::CastWord& one : problem.casting->words)
+  for (const problem::TopologyKeyword& one : problem.topology_syntax->words)
     print_cast_word(one, shapes, terminal);
   terminal.line();
   terminal.line(fmt::format("An example: dsys {} list --scenario {} --text", problem.name,

@@ -63,17 +63,17 @@ int list_games(const problem::Problem& problem, bool json, terminal::Terminal& t
 
 // What the story has of one move; 0 is the opening, of which only the end is told.
 void print_happened(const visualizer::Film& film, std::size_t move, terminal::Terminal& terminal) {
-  constexpr std::size_t opening_lines_max = 8;
+  constexpr std::size_t prefix_lines_max = 8;
   const Time time = 1ms * static_cast<long>(move);
   std::vector<const visualizer::Frame*> told;
   for (const visualizer::Frame& one : film.frames) {
     if (one.is_told && one.entry.time == time) told.push_back(&one);
   }
-  if (move == 0 && told.size() > opening_lines_max) {
+  if (move == 0 && told.size() > prefix_lines_max) {
     terminal.line(terminal.styled(
         terminal::Style::faint, fmt::format("      ... {} lines before these; --web shows all ...",
-                                            told.size() - opening_lines_max)));
-    told.erase(told.begin(), told.end() - opening_lines_max);
+                                            told.size() - prefix_lines_max)));
+    told.erase(told.begin(), told.end() - prefix_lines_max);
   }
   for (const visualizer::Frame* one : told) {
     const NodeId node = one->entry.node;
@@ -112,7 +112,7 @@ void print_beginning(const PlayTable& table, terminal::Terminal& terminal) {
         fmt::format("With your own program: dsys {} play .", table.setting().problem.name));
   }
   for (std::size_t move = 0; move <= table.game().chosen().size(); ++move) {
-    if (move == 0 && search.opening.empty()) continue;
+    if (move == 0 && search.prefix.empty()) continue;
     terminal.line();
     terminal.line(move == 0 ? "So far:" : fmt::format("Move {}:", move));
     print_happened(table.game().film(), move, terminal);
@@ -241,11 +241,12 @@ int play_at(PlayTable& table, const PlayOptions& options, terminal::Terminal& te
     narration::print_command("Replay: ", table.command(), terminal);
   }
   if (!options.save.empty()) {
-    model_checker::save_way(options.save, {.problem = std::string(table.setting().problem.name),
-                                           .exploration = table.setting().search,
-                                           .opening = table.search().opening_text(),
-                                           .implementation = table.setting().implementation.word(),
-                                           .steps = table.game().steps()});
+    model_checker::save_counterexample(options.save,
+                                       {.problem = std::string(table.setting().problem.name),
+                                        .exploration = table.setting().search,
+                                        .prefix = table.search().prefix_text(),
+                                        .implementation = table.setting().implementation.word(),
+                                        .steps = table.game().steps()});
   }
   if (options.pictures.are_wanted()) options.pictures.draw(table.album(), terminal);
   return table.game().film().is_broken ? exit_violation : exit_fine;

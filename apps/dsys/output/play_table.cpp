@@ -33,10 +33,10 @@ void find_search(const problem::Problem& problem, const properties::Flaw& flaw, 
     if (!wanted.empty() && one.name != wanted) continue;
     model_checker::SearchLimits limits;
     if (one.name != flaw.exploration) limits.states = states_of_a_look * (is_named ? 50 : 1);
-    problem::Path way = narration::explored(problem, one, {.flaw = &flaw}, limits).path;
-    if (!way.broken || way.steps.empty()) continue;
+    problem::Path path = narration::explored(problem, one, {.flaw = &flaw}, limits).path;
+    if (!path.broken || path.steps.empty()) continue;
     setting.search = one.name;
-    setting.shortest = std::move(way.steps);
+    setting.shortest = std::move(path.steps);
     return;
   }
   const std::string_view name = flaw.name();
@@ -184,8 +184,8 @@ visualizer::Album PlayTable::album() const {
       .command = command(),
       .films = {game_.film()}};
   if (setting_.implementation.word() != "reference") {
-    sight.films = visualizer::films_of_way(setting_.problem, players_of(setting_), game_.steps(),
-                                           visualizer::tab_name(setting_.implementation));
+    sight.films = visualizer::films_of_path(setting_.problem, players_of(setting_), game_.steps(),
+                                            visualizer::tab_name(setting_.implementation));
   }
   if (const auto& mistake = game_.mistake()) {
     visualizer::Film& film = sight.films[0];

@@ -24,83 +24,90 @@
 namespace dsys::cli {
 namespace {
 
-const model_checker::Exploration& exploration_of(const problem::Problem& problem,
-                                                 const model_checker::SavedWay& way) {
-  if (way.problem != problem.name) {
-    throw UsageError(fmt::format("is a path of {0}; replay it with `dsys {0} demo`", way.problem));
+const model_checker::Exploration& exploration_of(
+    const problem::Problem& problem, const model_checker::SavedCounterexample& counterexample) {
+  if (counterexample.problem != problem.name) {
+    throw UsageError(
+        fmt::format("is a path of {0}; replay it with `dsys {0} demo`", counterexample.problem));
   }
-  if (const model_checker::Exploration* const found = find_exploration(problem, way.exploration))
+  if (const model_checker::Exploration* const found =
+          find_exploration(problem, counterexample.exploration))
     return *found;
-  throw UsageError(
-      fmt::format("{} has no exploration {}; {}", problem.name, in_quotes(way.exploration),
-                  right_name(way.exploration,
-                             names_of(problem.explorations, &model_checker::Exploration::name))));
+  throw UsageError(fmt::format(
+      "{} has no exploration {}; {}", problem.name, in_quotes(counterexample.exploration),
+      right_name(counterexample.exploration,
+                 names_of(problem.explorations, &model_checker::Exploration::name))));
 }
 
 problem::Path gone_by(const problem::ImplementationChoice& choice, const problem::Problem& problem,
-                      const model_checker::SavedWay& way, problem::ExploreRequest request = {}) {
-  request.exploration = way.exploration;
-  request.opening = way.opening;
+                      const model_checker::SavedCounterexample& counterexample,
+                      problem::ExploreRequest request = {}) {
+  request.exploration = counterexample.exploration;
+  request.prefix = counterexample.prefix;
   choice.play_in(request);
   try {
-    return problem.retrace(request, way.steps);
+    return problem.retrace(request, counterexample.steps);
   } catch (const node_protocol::BadValue& error) {
     throw UsageError(fmt::format("a step {}", error.what()));
   }
 }
 
 // Gives it the opening from which its steps lead farthest.
-void find_opening(const problem::Problem& problem, const problem::ImplementationChoice& choice,
-                  model_checker::SavedWay& way) {
-  way.opening = exploration_of(problem, way).opening_text();
-  for (const std::string_view former : model_checker::former_openings_of(way)) {
-    model_checker::SavedWay other = way;
-    other.opening = former;
-    const bool is_farther =
-        gone_by(choice, problem, other).steps.size() > gone_by(choice, problem, way).steps.size();
-    if (is_farther) way = std::move(other);
+void find_prefix(const problem::Problem& problem, const problem::ImplementationChoice& choice,
+                 model_checker::SavedCounterexample& counterexample) {
+  counterexample.prefix = exploration_of(problem, counterexample).prefix_text();
+  for (const std::string_view former : model_checker::former_prefixes_of(counterexample)) {
+    model_checker::SavedCounterexample other = counterexample;
+    other.prefix = former;
+    const bool is_farther = gone_by(choice, problem, other).steps.size() >
+                            gone_by(choice, problem, counterexample).steps.size();
+    if (is_farther) counterexample = std::move(other);
   }
 }
 
 // Gives it the steps that today's nodes take in the same order. False if they break nothing there.
 bool renew_steps(const problem::Problem& problem, const problem::ImplementationChoice& flawed,
-                 model_checker::SavedWay& way) {
-  if (gone_by(flawed, problem, way).broken) return true;
-  problem::Path alike = gone_by(flawed, problem, way, {.takes_alike = true});
+                 model_checker::SavedCounterexample& counterexample) {
+  if (gone_by(flawed, problem, counterexample).broken) return true;
+  problem::Path alike = gone_by(flawed, problem, counterexample, {.takes_alike = true});
   if (!alike.broken) return false;
   terminal::complain(fmt::format(
       "another dsys has saved this way of {}; today's nodes go it in {}, with their own values",
-      counted(way.steps.size(), "step"), alike.steps.size()));
-  way.steps = std::move(alike.steps);
+      counted(counterexample.steps.size(), "step"), alike.steps.size()));
+  counterexample.steps = std::move(alike.steps);
   return true;
 }
 
 // A flaw or an alternative, if the file names one. The reference has no ways of its own, and a
 // program may have been mended since.
-std::optional<problem::ImplementationChoice> finder_of(const problem::Problem& problem,
-                                                       const model_checker::SavedWay& way) {
-  if (problem::is_program(way.implementation) || way.implementation == "reference")
+std::optional<problem::ImplementationChoice> finder_of(
+    const problem::Problem& problem, const model_checker::SavedCounterexample& counterexample) {
+  if (problem::is_program(counterexample.implementation) ||
+      counterexample.implementation == "reference")
     return std::nullopt;
   try {
-    return problem::implementation_named(problem, way.implementation);
+    return problem::implementation_named(problem, counterexample.implementation);
   } catch (const UsageError&) {
     return std::nullopt;  // others may go its way all the same
   }
 }
 
 // Else a way that is out of date would pass for a flaw that is mended.
-[[noreturn]] void refuse_outdated(const model_checker::SavedWay& way, std::string_view what) {
+[[noreturn]] void refuse_outdated(const model_checker::SavedCounterexample& counterexample,
+                                  std::string_view what) {
   throw UsageError(
       fmt::format("another dsys has saved it, or it was changed: today {} {}; `dsys {} break` "
                   "shows how each flaw breaks now",
-                  way.implementation, what, way.problem));
+                  counterexample.implementation, what, counterexample.problem));
 }
 
-void refuse_if_stuck(const model_checker::SavedWay& way, const problem::Path& path) {
+void refuse_if_stuck(const model_checker::SavedCounterexample& counterexample,
+                     const problem::Path& path) {
   if (path.broken) return;
-  if (path.failure && path.entries.empty()) refuse_outdated(way, "cannot take its opening");
+  if (path.failure && path.entries.empty())
+    refuse_outdated(counterexample, "cannot take its opening");
   if (path.impossible)
-    refuse_outdated(way, fmt::format("cannot take step {}", path.steps.size() + 1));
+    refuse_outdated(counterexample, fmt::format("cannot take step {}", path.steps.size() + 1));
 }
 
 struct Replayed {
@@ -112,33 +119,33 @@ struct Replayed {
 
 Replayed replayed_from(const std::string& file, const problem::Problem& problem,
                        const std::optional<problem::ImplementationChoice>& named) {
-  model_checker::SavedWay way = model_checker::read_way(file);
-  model_checker::Exploration exploration = exploration_of(problem, way);
+  model_checker::SavedCounterexample counterexample = model_checker::read_counterexample(file);
+  model_checker::Exploration exploration = exploration_of(problem, counterexample);
   // A file of somebody else's must not be able to run a command.
-  if (!named && problem::is_program(way.implementation)) {
+  if (!named && problem::is_program(counterexample.implementation)) {
     throw UsageError(
         fmt::format("it is the way of a program, {}; say which is to go it: --impl \"exec:CMD\"",
-                    in_quotes(way.implementation)));
+                    in_quotes(counterexample.implementation)));
   }
   const problem::ImplementationChoice choice =
-      named ? *named : problem::implementation_named(problem, way.implementation);
-  const std::optional<problem::ImplementationChoice> finder = finder_of(problem, way);
+      named ? *named : problem::implementation_named(problem, counterexample.implementation);
+  const std::optional<problem::ImplementationChoice> finder = finder_of(problem, counterexample);
   const bool is_own = finder && finder->word() == choice.word();
-  if (!way.opening) {
-    find_opening(problem, finder.value_or(choice), way);
-    const bool is_outdated =
-        finder && model_checker::has_changed_nodes(way) && !renew_steps(problem, *finder, way);
-    if (is_outdated && is_own) refuse_outdated(way, "breaks nothing on this way");
+  if (!counterexample.prefix) {
+    find_prefix(problem, finder.value_or(choice), counterexample);
+    const bool is_outdated = finder && model_checker::has_changed_nodes(counterexample) &&
+                             !renew_steps(problem, *finder, counterexample);
+    if (is_outdated && is_own) refuse_outdated(counterexample, "breaks nothing on this way");
   }
   std::string bounds = exploration.bounds_text();
   // Today's title and bounds are of today's opening.
-  if (exploration.opening_text() != *way.opening) {
+  if (exploration.prefix_text() != *counterexample.prefix) {
     exploration.title = "as it began when this way was saved";
-    bounds = counted(way.steps.size(), "step");
-    exploration.opening = pieces_between(kept_for_ever(*way.opening), ';');
+    bounds = counted(counterexample.steps.size(), "step");
+    exploration.prefix = pieces_between(kept_for_ever(*counterexample.prefix), ';');
   }
-  problem::Path path = gone_by(choice, problem, way);
-  if (is_own) refuse_if_stuck(way, path);
+  problem::Path path = gone_by(choice, problem, counterexample);
+  if (is_own) refuse_if_stuck(counterexample, path);
   return {.exploration = std::move(exploration),
           .bounds = bounds,
           .implementation = choice,
@@ -164,9 +171,9 @@ void print_replayed(const problem::Problem& problem, const Replayed& replayed,
                       fmt::format("{}: {}", problem.title, replayed.implementation.text())));
   narration::print_exploration(replayed.exploration, replayed.bounds, terminal);
   terminal.line();
-  narration::print_way(path, terminal);
+  narration::print_counterexample(path, terminal);
   terminal.line();
-  narration::print_end_of_way(path, terminal);
+  narration::print_end_of_path(path, terminal);
   if (path.failure) return;
   if (path.impossible) {
     terminal.paragraph(fmt::format("After {} the way ends: there is no such step as \"{}\".",
@@ -183,10 +190,10 @@ void print_replayed(const problem::Problem& problem, const Replayed& replayed,
 visualizer::Sight sight_of_replay(const problem::Problem& problem, const ReplayOptions& options) {
   const Replayed replayed = replayed_as_asked(problem, options);
   visualizer::Sight sight =
-      visualizer::sight_of_way(problem, replayed.implementation,
-                               {.exploration = std::string(replayed.exploration.name),
-                                .opening = replayed.exploration.opening_text()},
-                               replayed.path.steps);
+      visualizer::sight_of_path(problem, replayed.implementation,
+                                {.exploration = std::string(replayed.exploration.name),
+                                 .prefix = replayed.exploration.prefix_text()},
+                                replayed.path.steps);
   sight.command =
       fmt::format("dsys {} demo --replay {} --impl {}", problem.name, shell_quote(options.file),
                   shell_quote(replayed.implementation.word()));

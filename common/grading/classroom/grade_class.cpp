@@ -177,8 +177,8 @@ class ClassRun {
                               ? StudentResult{StudentResult::Kind::not_gradable, one.complaint}
                               : StudentResult{.why = "the grading was interrupted"});
     }
-    seats_.resize(std::min<std::size_t>(work_.options.jobs, students.size()));
-    work_.options.jobs /= static_cast<unsigned>(seats_.size());
+    workers_.resize(std::min<std::size_t>(work_.options.jobs, students.size()));
+    work_.options.jobs /= static_cast<unsigned>(workers_.size());
     work_.options.directory = ".";
   }
 
@@ -187,8 +187,8 @@ class ClassRun {
     const Interruptible interruptible;
     terminal::ProgressBar bar("grading");
     for (std::size_t told = 0; told < is_done_.size();) {
-      if (is_class_interrupted != 0) seats_.clear();
-      if (is_done_[told] || seats_.empty()) {
+      if (is_class_interrupted != 0) workers_.clear();
+      if (is_done_[told] || workers_.empty()) {
         bar.hide();
         tell(told++);
         continue;
@@ -203,12 +203,12 @@ class ClassRun {
   void step() {
     constexpr int between_looks = 250;  // milliseconds
     std::vector<WorkerProcess*> children;
-    for (unsigned seat = 0; seat < seats_.size(); ++seat) {
-      if (!seats_[seat]) seat_next(seat);
-      if (seats_[seat]) children.push_back(&*seats_[seat]->child);
+    for (unsigned worker = 0; worker < workers_.size(); ++worker) {
+      if (!workers_[worker]) start_next(worker);
+      if (workers_[worker]) children.push_back(&*workers_[worker]->child);
     }
     WorkerProcess::wait_for_output(children, between_looks);
-    for (std::unique_ptr<Sitting>& sitting : seats_) {
+    for (std::unique_ptr<Sitting>& sitting : workers_) {
       std::optional<StudentResult> mark = sitting ? mark_of(*sitting) : std::nullopt;
       if (!mark) continue;
       all_.marks[sitting->student] = *std::move(mark);
@@ -217,7 +217,7 @@ class ClassRun {
     }
   }
 
-  void seat_next(unsigned seat) {
+  void start_next(unsigned worker) {
     while (next_ < is_done_.size() && is_done_[next_]) ++next_;
     if (next_ == is_done_.size()) return;
     auto sitting = std::make_unique<Sitting>();
@@ -225,14 +225,14 @@ class ClassRun {
     const Sandbox sandbox{.kind = all_.sandbox_kind,
                           .folder = sitting->scratch.path(),
                           .hidden = hidden_,
-                          .worker_index = seat,
-                          .worker_count = static_cast<unsigned>(seats_.size())};
+                          .worker_index = worker,
+                          .worker_count = static_cast<unsigned>(workers_.size())};
     sitting->child.emplace(terminal::complain, [&](const WorkerProcess::Send& send) {
       const StudentResult mark =
           grade_student(work_, all_.roster.students[sitting->student], sandbox);
       send(without_folder(packed(mark), sandbox.folder / "kit"));
     });
-    seats_[seat] = std::move(sitting);
+    workers_[worker] = std::move(sitting);
   }
 
   // Nothing while it may go on.
@@ -258,7 +258,7 @@ class ClassRun {
   GradedClass& all_;
   std::set<files::path> hidden_;
   std::vector<bool> is_done_;
-  std::vector<std::unique_ptr<Sitting>> seats_;
+  std::vector<std::unique_ptr<Sitting>> workers_;
   std::size_t next_ = 0;
 };
 

@@ -12,66 +12,66 @@
 namespace dsys::visualizer {
 namespace {
 
-struct Deed {
+struct Action {
   std::size_t frame = 0;
   NodeId node{};
   std::string text;
   std::string untold{};  // is compared too, but too long to read
 
-  bool operator==(const Deed& other) const {
+  bool operator==(const Action& other) const {
     return node == other.node && text == other.text && untold == other.untold;
   }
 };
-using Deeds = std::vector<Deed>;
+using Actions = std::vector<Action>;
 
 // What a film has of one move.
 struct Take {
   const Film& film;
   Time time;
 
-  Deeds of_kinds(const std::vector<EventKind>& kinds) const {
-    Deeds deeds;
+  Actions of_kinds(const std::vector<EventKind>& kinds) const {
+    Actions actions;
     for (std::size_t i = 0; i < film.frames.size(); ++i) {
       const trace::Entry& entry = film.frames[i].entry;
       if (entry.time != time || std::count(kinds.begin(), kinds.end(), entry.kind) == 0) continue;
-      deeds.push_back({i, entry.node, film.frames[i].sentence});
+      actions.push_back({i, entry.node, film.frames[i].sentence});
     }
-    return deeds;
+    return actions;
   }
 
-  Deeds changes() const {
+  Actions changes() const {
     constexpr std::size_t text_max = 40;
-    Deeds deeds;
+    Actions actions;
     for (const Change& one : film.changes) {
       const trace::Entry& entry = film.frames[one.frame].entry;
       if (entry.time != time) continue;
-      deeds.push_back({one.frame, entry.node,
-                       one.text.size() > text_max
-                           ? "changes its field " + one.name
-                           : fmt::format("sets {} to {}", one.name, one.text),
-                       one.text});
+      actions.push_back({one.frame, entry.node,
+                         one.text.size() > text_max
+                             ? "changes its field " + one.name
+                             : fmt::format("sets {} to {}", one.name, one.text),
+                         one.text});
     }
-    return deeds;
+    return actions;
   }
 
   // Each with the fields that the other's message of the same type and way does not have.
-  Deeds messages(const Take& other) const {
-    Deeds deeds = of_kinds({EventKind::send});
-    const Deeds others = other.of_kinds({EventKind::send});
-    for (Deed& deed : deeds) {
-      const trace::Entry& sent = film.frames[deed.frame].entry;
+  Actions messages(const Take& other) const {
+    Actions actions = of_kinds({EventKind::send});
+    const Actions others = other.of_kinds({EventKind::send});
+    for (Action& action : actions) {
+      const trace::Entry& sent = film.frames[action.frame].entry;
       std::optional<std::string> fewest;
-      for (const Deed& one : others) {
+      for (const Action& one : others) {
         const trace::Entry& twin = other.film.frames[one.frame].entry;
         if (twin.node != sent.node || twin.peer != sent.peer || twin.type != sent.type) continue;
         std::string own = words_not_in(sent.fields, twin.fields);
         if (!fewest || own.size() < fewest->size()) fewest = std::move(own);
       }
       const std::string fields = fewest.value_or("");
-      deed.text = fmt::format("sends {} to {}{}{}", sent.type, sent.peer,
-                              fields.empty() ? "" : " with", fields);
+      action.text = fmt::format("sends {} to {}{}{}", sent.type, sent.peer,
+                                fields.empty() ? "" : " with", fields);
     }
-    return deeds;
+    return actions;
   }
 
   static std::string words_not_in(std::string_view text, std::string_view other) {
@@ -88,16 +88,16 @@ struct Take {
   }
 };
 
-Deeds without(Deeds deeds, const Deeds& others) {
-  for (const Deed& one : others) {
-    const auto same = std::find(deeds.begin(), deeds.end(), one);
-    if (same != deeds.end()) deeds.erase(same);
+Actions without(Actions actions, const Actions& others) {
+  for (const Action& one : others) {
+    const auto same = std::find(actions.begin(), actions.end(), one);
+    if (same != actions.end()) actions.erase(same);
   }
-  return deeds;
+  return actions;
 }
 
 // The frame at which the node of a deed that is missing would have done it.
-std::size_t frame_for(const Take& take, const Deed& missing) {
+std::size_t frame_for(const Take& take, const Action& missing) {
   const std::vector<Frame>& frames = take.film.frames;
   std::size_t place = 0;
   for (std::size_t i = 0; i < frames.size() && frames[i].entry.time <= take.time; ++i) {
@@ -107,10 +107,10 @@ std::size_t frame_for(const Take& take, const Deed& missing) {
   return place;
 }
 
-std::optional<Parting> difference(const Take& take, const Deeds& own, const Deeds& reference) {
+std::optional<Parting> difference(const Take& take, const Actions& own, const Actions& reference) {
   if (own == reference) return std::nullopt;
-  const Deeds extra = without(own, reference);
-  const Deeds missing = without(reference, own);
+  const Actions extra = without(own, reference);
+  const Actions missing = without(reference, own);
   if (extra.empty() && missing.empty()) {
     const auto [first, theirs] = std::mismatch(own.begin(), own.end(), reference.begin());
     return Parting{first->frame, fmt::format("{} {}; before that, the reference {}", first->node,
@@ -121,13 +121,14 @@ std::optional<Parting> difference(const Take& take, const Deeds& own, const Deed
         frame_for(take, missing[0]),
         fmt::format("{} leaves something out; the reference {}", missing[0].node, missing[0].text)};
   }
-  const Deed& deed = extra[0];
+  const Action& action = extra[0];
   const auto instead = std::find_if(missing.begin(), missing.end(),
-                                    [&](const Deed& one) { return one.node == deed.node; });
-  const std::string other = instead == missing.end()     ? "would not"
-                            : instead->text == deed.text ? "does so in another way"
-                                                         : "instead " + instead->text;
-  return Parting{deed.frame, fmt::format("{} {}; the reference {}", deed.node, deed.text, other)};
+                                    [&](const Action& one) { return one.node == action.node; });
+  const std::string other = instead == missing.end()       ? "would not"
+                            : instead->text == action.text ? "does so in another way"
+                                                           : "instead " + instead->text;
+  return Parting{action.frame,
+                 fmt::format("{} {}; the reference {}", action.node, action.text, other)};
 }
 
 }  // namespace
@@ -140,12 +141,12 @@ std::optional<Parting> parting_in(const Film& own, const Film& reference, std::s
   const auto among = [&](const std::vector<EventKind>& kinds) {
     return difference(ours, ours.of_kinds(kinds), theirs.of_kinds(kinds));
   };
-  const std::vector deeds{EventKind::send, EventKind::write, EventKind::sync, EventKind::emit};
-  if (compared == Compared::deeds) return among(deeds);
+  const std::vector actions{EventKind::send, EventKind::write, EventKind::sync, EventKind::emit};
+  if (compared == Compared::actions) return among(actions);
   std::optional<Parting> found;
   if (compared == Compared::everything) {
     found = among({EventKind::note, EventKind::send, EventKind::emit});
-    if (!found) found = among(deeds);
+    if (!found) found = among(actions);
   }
   if (!found) found = difference(ours, ours.messages(theirs), theirs.messages(ours));
   if (found || compared == Compared::messages) return found;

@@ -11,7 +11,7 @@
 namespace dsys::visualizer {
 
 // A program has words, timers and fields of its own choosing: only its deeds can be compared.
-enum class Compared : std::uint8_t { messages, deeds, everything };
+enum class Compared : std::uint8_t { messages, actions, everything };
 
 struct Parting {
   std::size_t frame = 0;  // of the first film

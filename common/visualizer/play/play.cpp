@@ -18,13 +18,13 @@ using model_checker::StepKind;
 
 // Messages first, then timers, then what goes wrong; what strikes within a handler goes wrong too.
 auto rank_of(const problem::Move& move) {
-  const model_checker::Step& step = move.step;
+  const model_checker::PathStep& step = move.step;
   const bool is_plain = step.kind == StepKind::deliver || step.kind == StepKind::fire ||
                         step.kind == StepKind::restart;
   return std::tuple(step.variant != 0, !is_plain, step.kind, step.node, step.from, move.json);
 }
 
-std::vector<std::string> fields_in(const model_checker::Step& step) {
+std::vector<std::string> fields_in(const model_checker::PathStep& step) {
   const AnyValue* const value = step.message != nullptr ? step.message : step.timer;
   std::vector<std::string> words;
   std::istringstream text(value == nullptr ? "" : fields_text(value->value()));
@@ -52,7 +52,7 @@ void tell_apart(std::vector<Choice>& choices) {
   }
 }
 
-std::string plain_sentence(const narration::Phrases& phrases, const model_checker::Step& step) {
+std::string plain_sentence(const narration::Phrases& phrases, const model_checker::PathStep& step) {
   const bool is_timer = step.kind == StepKind::fire;
   switch (step.kind) {
     case StepKind::deliver:
@@ -101,32 +101,32 @@ Play::Play(const problem::Problem& problem, const problem::ExploreRequest& playe
 
 std::vector<std::string> Play::steps() const {
   std::vector<std::string> steps;
-  steps.reserve(way_.size());
-  for (const problem::Move& one : way_) steps.push_back(one.json);
+  steps.reserve(schedule_.size());
+  for (const problem::Move& one : schedule_) steps.push_back(one.json);
   return steps;
 }
 
 void Play::choose(std::size_t number) {
-  way_.push_back(choices_.at(number - 1).move);
+  schedule_.push_back(choices_.at(number - 1).move);
   chosen_.push_back(number);
   look();
 }
 
 void Play::take_back() {
-  way_.pop_back();
+  schedule_.pop_back();
   chosen_.pop_back();
   look();
 }
 
 // A message to a node that is down is lost at no cost.
-bool Play::is_within_bounds(const problem::Moves& way) {
+bool Play::is_within_bounds(const problem::Moves& schedule) {
   model_checker::FaultBounds used;
   std::map<std::string, unsigned> timers;
-  for (const problem::Move& one : way) {
+  for (const problem::Move& one : schedule) {
     if (one.step.kind == StepKind::duplicate) ++used.duplicates;
     if (one.step.kind == StepKind::wait) ++used.waits;
   }
-  const problem::Path path = filmed_.game().told(way);
+  const problem::Path path = filmed_.game().told(schedule);
   for (const trace::Entry& one : path.entries) {
     if (one.time == 0ms) continue;  // the opening
     if (one.kind == EventKind::crash) ++used.crashes;
@@ -146,18 +146,18 @@ bool Play::is_within_bounds(const problem::Moves& way) {
 }
 
 void Play::look() {
-  film_ = filmed_.film_of(way_, name_);
+  film_ = filmed_.film_of(schedule_, name_);
   choices_.clear();
   mistake_.reset();
   if (film_.is_broken) return find_mistake();
-  problem::Moves moves = filmed_.game().moves_behind(way_);
+  problem::Moves moves = filmed_.game().moves_behind(schedule_);
   std::sort(moves.begin(), moves.end(),
             [](const auto& one, const auto& other) { return rank_of(one) < rank_of(other); });
   for (const problem::Move& one : moves) {
-    problem::Moves way = way_;
-    way.push_back(one);
+    problem::Moves schedule = schedule_;
+    schedule.push_back(one);
     const bool is_free = one.step.kind == StepKind::deliver && one.step.variant == 0;
-    if (is_free || is_within_bounds(way)) choices_.push_back({one, sentence_for(one)});
+    if (is_free || is_within_bounds(schedule)) choices_.push_back({one, sentence_for(one)});
   }
   tell_apart(choices_);
 }
@@ -166,12 +166,12 @@ void Play::look() {
 std::string Play::sentence_for(const problem::Move& move) {
   std::string sentence = plain_sentence(filmed_.phrases(), move.step);
   if (move.step.variant == 0) return sentence;
-  problem::Moves way = way_;
-  way.push_back(move);
+  problem::Moves schedule = schedule_;
+  schedule.push_back(move);
   std::size_t syncs = 0;
-  const problem::Path path = filmed_.game().told(way);
+  const problem::Path path = filmed_.game().told(schedule);
   for (const trace::Entry& one : path.entries) {
-    if (one.time != 1ms * static_cast<long>(way.size())) continue;
+    if (one.time != 1ms * static_cast<long>(schedule.size())) continue;
     if (one.kind == EventKind::sync) ++syncs;
     if (one.kind != EventKind::crash && one.kind != EventKind::power_loss) continue;
     return fmt::format("{}, and {} before {}", sentence,
@@ -183,20 +183,20 @@ std::string Play::sentence_for(const problem::Move& move) {
 
 // As far as the other game can go it.
 problem::Moves Play::way_in(FilmedGame& other) const {
-  problem::Moves way;
-  for (const problem::Move& one : way_) {
-    if (!other.game().extend(way, one.json)) break;
+  problem::Moves schedule;
+  for (const problem::Move& one : schedule_) {
+    if (!other.game().extend(schedule, one.json)) break;
   }
-  return way;
+  return schedule;
 }
 
 void Play::find_mistake() {
   if (!players_.variant) return;
   FilmedGame reference(problem_, {.exploration = players_.exploration});
-  const problem::Moves way = way_in(reference);
-  const Film theirs = reference.film_of(way, {});
-  for (std::size_t tried = 1; tried <= way.size() + 1 && !mistake_; ++tried) {
-    const std::size_t move = tried > way.size() ? 0 : tried;  // the opening comes last
+  const problem::Moves schedule = way_in(reference);
+  const Film theirs = reference.film_of(schedule, {});
+  for (std::size_t tried = 1; tried <= schedule.size() + 1 && !mistake_; ++tried) {
+    const std::size_t move = tried > schedule.size() ? 0 : tried;  // the opening comes last
     const auto parting = parting_in(film_, theirs, move, Compared::everything);
     if (!parting) continue;
     mistake_ = {parting->frame, Tone::mistake,
@@ -217,7 +217,7 @@ std::string Play::where_reference_left(const Film& reference, std::size_t taken)
   for (std::size_t earlier = taken + 1; !parting && earlier > 0;) {
     move = --earlier;
     parting = parting_in(film_, reference, move,
-                         players_.program ? Compared::deeds : Compared::everything);
+                         players_.program ? Compared::actions : Compared::everything);
   }
   const std::string how = parting ? fmt::format(" {}: {}", at_move(move), parting->sentence) : "";
   return fmt::format(
@@ -233,18 +233,18 @@ std::vector<std::string> Play::partings_from(const properties::Flaw* flaw) {
   if (flaw != nullptr) request.variant = flaw->id;
   FilmedGame other(problem_, request);
   const problem::Moves others_way = way_in(other);
-  if (others_way.size() < way_.size()) {
+  if (others_way.size() < schedule_.size()) {
     if (flaw != nullptr) return {};
     return {where_reference_left(other.film_of(others_way, {}), others_way.size())};
   }
   std::vector<std::string> partings;
   for (std::size_t i = 0; i < choices_.size(); ++i) {
-    problem::Moves own = way_;
+    problem::Moves own = schedule_;
     problem::Moves theirs = others_way;
     own.push_back(choices_[i].move);
     if (own.back().step.variant != 0 || !other.game().extend(theirs, own.back().json)) continue;
     const auto parting = parting_in(filmed_.film_of(own, {}), other.film_of(theirs, {}), own.size(),
-                                    players_.program ? Compared::deeds : Compared::everything);
+                                    players_.program ? Compared::actions : Compared::everything);
     if (!parting) continue;
     if (flaw != nullptr)
       return {fmt::format("At choice {}, the flaw {}: {}", i + 1, flaw->id, flaw->story)};
@@ -285,16 +285,16 @@ std::vector<std::string> Play::fears() {
 }
 
 // The first of the shortest way's steps that `way` lacks, if all of them together still break it.
-std::optional<std::string> Play::way_on_from(problem::Moves way) {
+std::optional<std::string> Play::way_on_from(problem::Moves schedule) {
   std::vector<std::string> rest = shortest_;
-  for (const problem::Move& one : way) {
+  for (const problem::Move& one : schedule) {
     const auto taken = std::find(rest.begin(), rest.end(), one.json);
     if (taken != rest.end()) rest.erase(taken);
   }
   for (const std::string& step : rest) {
-    if (!filmed_.game().extend(way, step)) return std::nullopt;
+    if (!filmed_.game().extend(schedule, step)) return std::nullopt;
   }
-  if (rest.empty() || !filmed_.game().told(way).broken || !is_within_bounds(way))
+  if (rest.empty() || !filmed_.game().told(schedule).broken || !is_within_bounds(schedule))
     return std::nullopt;
   return rest[0];
 }
@@ -302,15 +302,15 @@ std::optional<std::string> Play::way_on_from(problem::Moves way) {
 std::string Play::hint() {
   if (shortest_.empty()) return "There is a hint only where a flaw is to be broken: --break FLAW.";
   if (film_.is_broken) return "It is broken already.";
-  if (const auto step = way_on_from(way_)) {
+  if (const auto step = way_on_from(schedule_)) {
     const auto next = std::find_if(choices_.begin(), choices_.end(),
                                    [&](const Choice& one) { return one.move.json == *step; });
     return fmt::format("Try {}: {}.", next - choices_.begin() + 1, next->sentence);
   }
-  problem::Moves way = way_;
-  while (!way.empty() && !way_on_from(way)) way.pop_back();
+  problem::Moves schedule = schedule_;
+  while (!schedule.empty() && !way_on_from(schedule)) schedule.pop_back();
   return fmt::format("The way that dsys knows does not lead through here: take back {}.",
-                     way_.size() - way.size());
+                     schedule_.size() - schedule.size());
 }
 
 }  // namespace dsys::visualizer

@@ -44,20 +44,20 @@ class Play {
 
  private:
   void look();
-  bool is_within_bounds(const problem::Moves& way);
+  bool is_within_bounds(const problem::Moves& schedule);
   std::string sentence_for(const problem::Move& move);
   void find_mistake();
   problem::Moves way_in(FilmedGame& other) const;
   std::string where_reference_left(const Film& reference, std::size_t taken) const;
   std::vector<std::string> partings_from(const properties::Flaw* flaw);
-  std::optional<std::string> way_on_from(problem::Moves way);
+  std::optional<std::string> way_on_from(problem::Moves schedule);
 
   const problem::Problem& problem_;
   problem::ExploreRequest players_;
   std::string name_;
   std::vector<std::string> shortest_;
   FilmedGame filmed_;
-  problem::Moves way_;
+  problem::Moves schedule_;
   std::vector<std::size_t> chosen_;
   std::vector<Choice> choices_;
   Film film_{};

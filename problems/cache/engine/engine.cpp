@@ -50,7 +50,7 @@ class CacheVenue final : public engines::Venue {
   }
 
   std::string who() const override {
-    const std::string cast =
+    const std::string topology =
         fmt::format("c1, ... are users, {}, d1 is the database. {}",
                     introduced(seats_.at(Role::application), "an application", "applications"),
                     introduced(seats_.at(Role::cache), "the cache", "caches"));
@@ -59,11 +59,11 @@ class CacheVenue final : public engines::Venue {
       return fmt::format(
           "{}: keys in your Redis {}, which begin with {} and are removed afterwards. A cache that "
           "crashes comes back empty, and your Redis runs on.",
-          cast, first.version(), setting_.prefix);
+          topology, first.version(), setting_.prefix);
     }
     if (servers_.size() == 1)
-      return fmt::format("{}: Redis {} at {}.", cast, first.version(), first.address());
-    return fmt::format("{}: each a Redis {} ({} at {}).", cast, first.version(), seat,
+      return fmt::format("{}: Redis {} at {}.", topology, first.version(), first.address());
+    return fmt::format("{}: each a Redis {} ({} at {}).", topology, first.version(), seat,
                        first.address());
   }
 

@@ -20,21 +20,21 @@ CacheConfig patient_config() {
       .ttl = 60s, .lease_time = 20s, .memory = 30s, .cache_timeout = 3s, .database_timeout = 20s};
 }
 
-Cast reader_and_writer(const Implementation& applications, unsigned count) {
+Topology reader_and_writer(const Implementation& applications, unsigned count) {
   const User reader{.wishes = {{1s, "price"}, {3s, "price"}, {1s, "price"}}, .tells = true};
   const User writer{
       .wishes = {{100ms, "price", Wish::Kind::write}, {1900ms, "price", Wish::Kind::write}},
       .tells = true};
-  return cast_of(applications, count,
-                 {.given = {.caches = 1},
-                  .config = patient_config(),
-                  .users = {reader, writer},
-                  .database = {.log_delay = 0ms}});
+  return topology_of(applications, count,
+                     {.given = {.caches = 1},
+                      .config = patient_config(),
+                      .users = {reader, writer},
+                      .database = {.log_delay = 0ms}});
 }
 
 // It writes three rows and reads them one by one. Then it reads all at once, before the crash and
 // after it.
-Cast reader_of_a_page(const Implementation& applications, unsigned count) {
+Topology reader_of_a_page(const Implementation& applications, unsigned count) {
   User user;
   const auto add_page = [&](Duration before, Duration between, Wish::Kind kind) {
     user.wishes.push_back({before, "name", kind});
@@ -47,15 +47,15 @@ Cast reader_of_a_page(const Implementation& applications, unsigned count) {
   add_page(2s, 0ms, Wish::Kind::read);
   CacheConfig config = patient_config();
   config.loads_max = 2;
-  return cast_of(applications, count,
-                 {.given = {.caches = 1},
-                  .config = config,
-                  .users = {user},
-                  .database = {.load_time = 400ms, .log_delay = 0ms}});
+  return topology_of(applications, count,
+                     {.given = {.caches = 1},
+                      .config = config,
+                      .users = {user},
+                      .database = {.load_time = 400ms, .log_delay = 0ms}});
 }
 
 // It reads all rows before k2 leaves the list, and again afterwards.
-Cast reader_of_all_rows(const Implementation& applications, unsigned count) {
+Topology reader_of_all_rows(const Implementation& applications, unsigned count) {
   constexpr std::uint32_t rows = 40;
   User user;
   for (const Duration before : {100ms, 2000ms}) {
@@ -65,24 +65,24 @@ Cast reader_of_all_rows(const Implementation& applications, unsigned count) {
   }
   CacheConfig config = patient_config();
   config.loads_max = rows;
-  return cast_of(applications, count,
-                 {.given = {.caches = 5},
-                  .config = config,
-                  .users = {user},
-                  .database = {.rows = rows},
-                  .lists = {{1500ms, {node_id('k', 2)}, "k2 does not answer: it leaves"}}});
+  return topology_of(applications, count,
+                     {.given = {.caches = 5},
+                      .config = config,
+                      .users = {user},
+                      .database = {.rows = rows},
+                      .lists = {{1500ms, {node_id('k', 2)}, "k2 does not answer: it leaves"}}});
 }
 
 // Users go on for as long as the run does, whatever its length.
-Cast steady_crowd(const Implementation& applications, unsigned count) {
+Topology steady_crowd(const Implementation& applications, unsigned count) {
   constexpr std::uint32_t rows = 40;
   const User user{
       .habit = {.requests = UINT32_MAX, .pause = 40ms, .keys = rows, .write_percent = 4}};
-  return cast_of(applications, count,
-                 {.given = {.caches = 3},
-                  .config = {.ttl = 30s, .lease_time = 1s, .memory = 2s},
-                  .users = std::vector<User>(count, user),
-                  .database = {.rows = rows, .load_time = 20ms, .log_interval = 1s}});
+  return topology_of(applications, count,
+                     {.given = {.caches = 3},
+                      .config = {.ttl = 30s, .lease_time = 1s, .memory = 2s},
+                      .users = std::vector<User>(count, user),
+                      .database = {.rows = rows, .load_time = 20ms, .log_interval = 1s}});
 }
 
 }  // namespace
@@ -101,7 +101,7 @@ Scenario old_price_scenario() {
                      "when d1 sends Loaded to n1 delay-message 2s",
                      "when n1 sends Fill say n1 has the old price at last, and fills it in"},
           .properties = safety_and({"CA-W1", "CA-W2", "CA-W4"}),
-          .cast = reader_and_writer};
+          .topology = reader_and_writer};
 }
 
 Scenario cold_start_scenario() {
@@ -118,7 +118,7 @@ Scenario cold_start_scenario() {
           {"2500ms crash k1", "2800ms restart k1",
            "say Redis has saved nothing: it is empty, and the database bears two loads at once"},
       .properties = safety_and({"CA-W1", "CA-W2", "CA-W5"}),
-      .cast = reader_of_a_page};
+      .topology = reader_of_a_page};
 }
 
 Scenario one_of_five_scenario() {
@@ -133,7 +133,7 @@ Scenario one_of_five_scenario() {
           .script = {"100ms say c1 reads forty rows, which fill the caches", "1s crash k2",
                      "2100ms say c1 reads the same rows again"},
           .properties = safety_and({"CA-W1", "CA-W2"}),
-          .cast = reader_of_all_rows};
+          .topology = reader_of_all_rows};
 }
 
 Scenario on_call_scenario() {
@@ -155,7 +155,7 @@ Scenario on_call_scenario() {
                  "90s slow d1->* 200ms", "say only misses and writes feel it: expect DatabaseSlow",
                  "105s slow d1->* 0ms"},
       .properties = safety_and({"CA-W1", "CA-W2", "CA-W4", "CA-W6"}),
-      .cast = steady_crowd};
+      .topology = steady_crowd};
 }
 
 }  // namespace dsys::cache

@@ -32,7 +32,7 @@ struct ListChange {
 };
 DSYS_DESCRIBE(ListChange, after, without, note)
 
-struct Play {
+struct ScenarioConfig {
   GivenNodes given{};
   CacheConfig config{};       // of all nodes, but for their role, the caches and the database
   std::vector<User> users{};  // the first one asks the first application, and so on
@@ -42,6 +42,7 @@ struct Play {
   std::optional<Prober> prober{};
 };
 
-Cast cast_of(const Implementation& players, unsigned nodes, const Play& play);
+Topology topology_of(const Implementation& implementation, unsigned nodes,
+                     const ScenarioConfig& setup);
 
 }  // namespace dsys::cache

@@ -35,7 +35,7 @@ const problem::Problem& problem() {
        .protocol = node_protocol::types_of_protocol<CacheProtocol, NextRequest, NextList, Reminder,
                                                     LoadEnd, LogInterval, Given, Committed>,
        .all_types = &types_of<CacheProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

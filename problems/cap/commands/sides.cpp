@@ -115,10 +115,10 @@ Column played(Mode mode, const Question& question) {
                           .nodes = question.replicas,
                           .length = 8s,
                           .link = {.delay = simulator::Delay::fixed(question.delay)},
-                          .cast = [](const Implementation& players, unsigned nodes) {
-                            return cast_of(players, nodes,
-                                           {.clients = {speaker(c1, node_id('n', 1)),
-                                                        speaker(c2, node_id('n', nodes))}});
+                          .topology = [](const Implementation& implementation, unsigned nodes) {
+                            return topology_of(implementation, nodes,
+                                               {.clients = {speaker(c1, node_id('n', 1)),
+                                                            speaker(c2, node_id('n', nodes))}});
                           }};
   Notebook notebook;
   const properties::RunResult result =

@@ -1,7 +1,7 @@
 #include "problems/cap/harness/participants.hpp"
 
 #include "common/core/error.hpp"
-#include "common/problem/casting.hpp"
+#include "common/problem/topology_syntax.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -9,12 +9,12 @@
 namespace dsys::cap {
 namespace {
 
-std::vector<Client> clients_of(const Play& play, unsigned nodes) {
-  std::vector<Client> clients = play.clients;
-  for (unsigned i = 1; play.crowd && i <= nodes; ++i) {
-    clients.push_back({.random_wishes = play.crowd->wishes,
+std::vector<Client> clients_of(const ScenarioConfig& setup, unsigned nodes) {
+  std::vector<Client> clients = setup.clients;
+  for (unsigned i = 1; setup.crowd && i <= nodes; ++i) {
+    clients.push_back({.random_wishes = setup.crowd->wishes,
                        .replica = node_id('n', i),
-                       .last_look = play.crowd->last_look,
+                       .last_look = setup.crowd->last_look,
                        .first_after = 20ms + i * 7ms});
   }
   return clients;
@@ -30,37 +30,42 @@ void check_wish(const Wish& wish, Mode mode) {
 
 }  // namespace
 
-Cast cast_of(const Implementation& players, unsigned nodes, const Play& play) {
-  const unsigned copies = std::min(play.store.copies.value_or(nodes), nodes);
-  const StoreConfig config{.mode = play.store.mode,
+Topology topology_of(const Implementation& implementation, unsigned nodes,
+                     const ScenarioConfig& setup) {
+  const unsigned copies = std::min(setup.store.copies.value_or(nodes), nodes);
+  const StoreConfig config{.mode = setup.store.mode,
                            .replicas = node_ids('n', copies),
-                           .answer_within = play.store.answer_within};
-  Cast cast;
-  for (const NodeId name : node_ids('n', nodes)) cast.push_back({name, players(name, config)});
+                           .answer_within = setup.store.answer_within};
+  Topology topology;
+  for (const NodeId name : node_ids('n', nodes))
+    topology.push_back({name, implementation(name, config)});
   std::uint32_t number = 0;
-  for (Client& client : clients_of(play, nodes)) {
+  for (Client& client : clients_of(setup, nodes)) {
     for (const Wish& wish : client.wishes) check_wish(wish, config.mode);
     client.mode = config.mode;
     client.copies = copies;
-    cast.push_back({node_id('c', ++number), factory_of<StoreProtocol>(std::move(client))});
+    topology.push_back({node_id('c', ++number), factory_of<StoreProtocol>(std::move(client))});
   }
-  return cast;
+  return topology;
 }
 
-const problem::Casting& casting() {
+const problem::TopologySyntax& topology_syntax() {
   using problem::word;
-  static const problem::Casting words = problem::casting_of(
-      cast_of,
-      {word<&Play::store>("store", "what n1, n2, ... promise, and how many of them keep copies",
-                          "mode copies:1..25 answer_within:500ms..1s"),
-       word<&Play::clients>("client",
-                            "c1, then c2, ...: asks for one wish after the other, each not before "
-                            "its time `from`; if it `tells`, the story has them",
-                            "wishes tells first_after pause_between patience:1ms.."),
-       word<&Play::crowd>("crowd",
-                          "a client at each replica with so many random wishes; at `last_look` it "
-                          "reads each key once more",
-                          "wishes:1..1000 last_look")},
+  static const problem::TopologySyntax words = problem::topology_syntax_of(
+      topology_of,
+      {word<&ScenarioConfig::store>("store",
+                                    "what n1, n2, ... promise, and how many of them keep copies",
+                                    "mode copies:1..25 answer_within:500ms..1s"),
+       word<&ScenarioConfig::clients>(
+           "client",
+           "c1, then c2, ...: asks for one wish after the other, each not before "
+           "its time `from`; if it `tells`, the story has them",
+           "wishes tells first_after pause_between patience:1ms.."),
+       word<&ScenarioConfig::crowd>(
+           "crowd",
+           "a client at each replica with so many random wishes; at `last_look` it "
+           "reads each key once more",
+           "wishes:1..1000 last_look")},
       {.clients_connect = true});
   return words;
 }

@@ -23,12 +23,13 @@ struct Crowd {
 };
 DSYS_DESCRIBE(Crowd, wishes, last_look)
 
-struct Play {
+struct ScenarioConfig {
   StorePlan store{};
   std::vector<Client> clients{};
   std::optional<Crowd> crowd{};
 };
 
-Cast cast_of(const Implementation& players, unsigned nodes, const Play& play);
+Topology topology_of(const Implementation& implementation, unsigned nodes,
+                     const ScenarioConfig& setup);
 
 }  // namespace dsys::cap

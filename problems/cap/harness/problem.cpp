@@ -20,7 +20,7 @@ const problem::Problem& problem() {
        .protocol = node_protocol::types_of_protocol<StoreProtocol, NextRequest, GiveUp, Connected,
                                                     Requested, Answered>,
        .all_types = &types_of<StoreProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

@@ -43,7 +43,7 @@ const problem::Problem& problem() {
        .protocol = node_protocol::types_of_protocol<RingProtocol, NextQuestion, AnswerTimeout,
                                                     Given, Finished>,
        .all_types = &types_of<RingProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

@@ -33,7 +33,7 @@ const problem::Problem& problem() {
        .protocol = node_protocol::types_of_protocol<BalancerProtocol, NextRequest, ServiceEnd,
                                                     NextList, Reminder, Tally, Given>,
        .all_types = &types_of<BalancerProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

@@ -53,11 +53,11 @@ problem::Problem problem_on_etcd() {
 }
 
 // n1 works for eight seconds, which is longer than its lease; the others wait.
-Cast owner_at_work(const Implementation& implementation, unsigned nodes) {
+Topology owner_at_work(const Implementation& implementation, unsigned nodes) {
   auto all = clients(nodes, 300ms);
   all[0].increments = 8;
   all[0].work = 1s;
-  return cast_of(implementation, all);
+  return topology_of(implementation, all);
 }
 
 Scenario leader_dies_scenario() {
@@ -72,7 +72,7 @@ Scenario leader_dies_scenario() {
       .script = {"when n1 emits Acquired say n1 has work for 8 s; its lease lasts 5 s",
                  "after 1800ms crash leader"},
       .properties = properties::ids_of(properties(), properties::PropertyKind::always, {"LK-W2"}),
-      .cast = owner_at_work};
+      .topology = owner_at_work};
 }
 
 Scenario quorum_lost_scenario() {
@@ -86,7 +86,7 @@ Scenario quorum_lost_scenario() {
       .length = 45s,
       .script = {"when n1 emits Acquired crash e2", "crash e3", "after 8s restart e2"},
       .properties = properties::ids_of(properties(), properties::PropertyKind::always, {"LK-W2"}),
-      .cast = owner_at_work};
+      .topology = owner_at_work};
 }
 
 Scenario busy_cluster_scenario() {
@@ -100,8 +100,8 @@ Scenario busy_cluster_scenario() {
       .length = 60s,
       .script = {"when n2 emits Released crash leader"},
       .properties = properties::ids_of(properties(), properties::PropertyKind::always, {"LK-W2"}),
-      .cast = [](const Implementation& implementation, unsigned nodes) {
-        return cast_of(implementation, clients(nodes, 3ms, {.rounds = 2, .increments = 2}));
+      .topology = [](const Implementation& implementation, unsigned nodes) {
+        return topology_of(implementation, clients(nodes, 3ms, {.rounds = 2, .increments = 2}));
       }};
 }
 

@@ -1,7 +1,7 @@
 #include "problems/lock/harness/participants.hpp"
 
 #include "common/core/error.hpp"
-#include "common/problem/casting.hpp"
+#include "common/problem/topology_syntax.hpp"
 #include "problems/lock/environment/store.hpp"
 
 #include <string_view>
@@ -29,31 +29,33 @@ struct StorePlan {
 };
 DSYS_DESCRIBE(StorePlan, forgets_at_once)
 
-struct Play {
+struct ScenarioConfig {
   StorePlan store{};
   LockConfig clients{};
   Duration apart = 100ms;
   std::vector<std::pair<NodeId, Notation>> differences{};  // read last, over what all have
 };
 
-void read_difference(Play& play, Notation& rest) {
+void read_difference(ScenarioConfig& setup, Notation& rest) {
   const auto name = rest.next<NodeId>("client");
   if (!is_under_test(name)) throw UsageError("clients are n1, n2, ...; write `client n1 work=1s`");
-  play.differences.emplace_back(name, rest);
+  setup.differences.emplace_back(name, rest);
   LockConfig trial;  // so that a mistake is blamed on its line
   rest.read_rest(trial);
 }
 
-Cast cast_of_play(const Implementation& players, unsigned nodes, const Play& play) {
-  std::vector<LockConfig> configs = clients(nodes, play.apart, play.clients);
-  for (auto [name, fields] : play.differences) {
+Topology cast_of_play(const Implementation& implementation, unsigned nodes,
+                      const ScenarioConfig& setup) {
+  std::vector<LockConfig> configs = clients(nodes, setup.apart, setup.clients);
+  for (auto [name, fields] : setup.differences) {
     if (node_number(name) <= nodes) fields.read_rest(configs.at(node_number(name) - 1));
   }
-  Cast cast = cast_of(players, configs);
-  if (play.store.forgets_at_once) {
-    cast.front().factory = factory_of<LockProtocol>(Store{.config = {}, .forgets_at_once = true});
+  Topology topology = topology_of(implementation, configs);
+  if (setup.store.forgets_at_once) {
+    topology.front().factory =
+        factory_of<LockProtocol>(Store{.config = {}, .forgets_at_once = true});
   }
-  return cast;
+  return topology;
 }
 
 }  // namespace
@@ -64,14 +66,14 @@ std::vector<LockConfig> clients(unsigned count, Duration apart, const LockConfig
   return all;
 }
 
-Cast cast_of(const Implementation& players, const std::vector<LockConfig>& configs) {
+Topology topology_of(const Implementation& implementation, const std::vector<LockConfig>& configs) {
   const LockConfig given;
-  Cast cast{{given.store, players(given.store, given)}, {given.resource}};
+  Topology topology{{given.store, implementation(given.store, given)}, {given.resource}};
   Notice notice;
   unsigned number = 0;
   for (const LockConfig& config : configs) {
     const NodeId name = node_id('n', ++number);
-    cast.push_back({name, players(name, config)});
+    topology.push_back({name, implementation(name, config)});
     notice.tasks.push_back({.client = name,
                             .first_after = config.first_after,
                             .rounds = config.rounds,
@@ -79,30 +81,33 @@ Cast cast_of(const Implementation& players, const std::vector<LockConfig>& confi
                             .increments = config.increments,
                             .hold_max = config.hold_max});
   }
-  cast[1].factory = with_interceptor<LockProtocol>(players(given.resource, given), notice);
-  return cast;
+  topology[1].factory =
+      with_interceptor<LockProtocol>(implementation(given.resource, given), notice);
+  return topology;
 }
 
-const problem::Casting& casting() {
+const problem::TopologySyntax& topology_syntax() {
   using problem::word;
   constexpr std::string_view fields =
       "rounds:1.. increments:1.. work first_after pause_between ttl:1..3600";
-  static const problem::Casting words = problem::casting_of(
+  static const problem::TopologySyntax words = problem::topology_syntax_of(
       cast_of_play,
-      {word<&Play::clients>("clients",
-                            "n1, n2, ..., as many as `run nodes=` says. Each takes the lock "
-                            "`rounds` times; as its owner it adds 1 to the counter at the resource "
-                            "r1 `increments` times, with `work` between read and write, and stops "
-                            "after 20 s. It asks for leases of `ttl` seconds, and gets 2 at least",
-                            fields),
-       word<&Play::apart>(
+      {word<&ScenarioConfig::clients>(
+           "clients",
+           "n1, n2, ..., as many as `run nodes=` says. Each takes the lock "
+           "`rounds` times; as its owner it adds 1 to the counter at the resource "
+           "r1 `increments` times, with `work` between read and write, and stops "
+           "after 20 s. It asks for leases of `ttl` seconds, and gets 2 at least",
+           fields),
+       word<&ScenarioConfig::apart>(
            "apart", "each client begins so much later than the one before it; 100ms if not said"),
-       problem::word_read_by<Play, read_difference>(
+       problem::word_read_by<ScenarioConfig, read_difference>(
            "client NODE FIELD=VALUE...",
            "in which fields of `clients` one of them differs: client n2 work=1s", fields),
-       word<&Play::store>("store",
-                          "s1, which stands for etcd; if it forgets each change at once, a watch "
-                          "that looks back is canceled")},
+       word<&ScenarioConfig::store>(
+           "store",
+           "s1, which stands for etcd; if it forgets each change at once, a watch "
+           "that looks back is canceled")},
       {.length = 20s});
   return words;
 }

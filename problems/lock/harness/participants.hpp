@@ -10,6 +10,6 @@ namespace dsys::lock {
 // `count` clients that want the lock one after the other, `apart` from each other.
 std::vector<LockConfig> clients(unsigned count, Duration apart, const LockConfig& config = {});
 
-Cast cast_of(const Implementation& players, const std::vector<LockConfig>& configs);
+Topology topology_of(const Implementation& implementation, const std::vector<LockConfig>& configs);
 
 }  // namespace dsys::lock

@@ -23,7 +23,7 @@ const problem::Problem& problem() {
                                             StoredCounter, LeaseGranted, LeaseEnded, KeyCreated,
                                             KeyMoved, KeyRemoved, Served, Refused, Task>,
        .all_types = &types_of<LockProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

@@ -91,14 +91,14 @@ class Tally final : public Observer {
 
 // --- The ways to deliver ---
 
-Cast consumers_and_store(const Implementation& consumers, unsigned count) {
-  return cast_of(consumers, count,
-                 {.clients = {{.records = records_made, .pause = 80ms, .keys = 3}},
-                  .store = {.work_time = 5ms}});
+Topology consumers_and_store(const Implementation& consumers, unsigned count) {
+  return topology_of(consumers, count,
+                     {.clients = {{.records = records_made, .pause = 80ms, .keys = 3}},
+                      .store = {.work_time = 5ms}});
 }
 
-Cast processor_and_topics(const Implementation& others, unsigned /*count*/) {
-  return cast_of(others, 1, {.processor = ProcessorPlan{records_made}});
+Topology processor_and_topics(const Implementation& others, unsigned /*count*/) {
+  return topology_of(others, 1, {.processor = ProcessorPlan{records_made}});
 }
 
 struct Way {
@@ -106,7 +106,7 @@ struct Way {
   std::string_view title;
   Implementation nodes;
   Steps CrashPoint::*script = &CrashPoint::consumer;
-  Cast (*cast)(const Implementation& nodes, unsigned count) = &consumers_and_store;
+  Topology (*topology)(const Implementation& nodes, unsigned count) = &consumers_and_store;
 };
 
 std::vector<Way> all_ways() {
@@ -119,7 +119,7 @@ std::vector<Way> all_ways() {
                           "the offset or not at all",
                  .nodes = problem().reference,
                  .script = &CrashPoint::processor,
-                 .cast = &processor_and_topics});
+                 .topology = &processor_and_topics});
   return all;
 }
 
@@ -131,7 +131,7 @@ Fates played(const Way& way, const CrashPoint& point, std::uint64_t seed) {
                                      .nodes = 2,
                                      .length = 3s,
                                      .link = {.delay = simulator::Delay::fixed(1ms)},
-                                     .cast = way.cast};
+                                     .topology = way.topology};
   Tally tally;
   (void)problem().run(scenario, way.nodes, {}, {.seed = seed, .script = point.*way.script},
                       {&tally});

@@ -72,11 +72,11 @@ class SlowNode final : public Node {
   std::unique_ptr<Node> node_;
 };
 
-Cast slowed(Cast cast) {
-  for (simulator::Participant& one : cast) {
+Topology slowed(Topology topology) {
+  for (simulator::Participant& one : topology) {
     one.factory = [quick = one.factory] { return std::make_unique<SlowNode>(quick()); };
   }
-  return cast;
+  return topology;
 }
 
 // With each word such as 700ms made longer. A scenario does not own its texts, so they are kept.
@@ -112,8 +112,8 @@ void retell_worker_dies(Scenario& scenario) {
   scenario.track_roles = [](const Event& event, simulator::Roles& roles) {
     if (const auto* const one = output_of<Processed>(event)) roles["worker"] = one->member;
   };
-  scenario.cast = [](const Implementation& consumers, unsigned count) {
-    return slowed(cast_of(
+  scenario.topology = [](const Implementation& consumers, unsigned count) {
+    return slowed(topology_of(
         consumers, count,
         {.clients = {{.records = 5, .keys = 1}}, .store = {.work_time = 70ms, .tells = true}}));
   };
@@ -146,8 +146,8 @@ std::vector<Scenario> scenarios_for_kafka() {
     one.title = slowed(one.title);
     one.length *= slowdown;
     for (std::string_view& step : one.script) step = slowed(step);
-    one.cast = [quick = one.cast](const Implementation& players, unsigned nodes) {
-      return slowed(quick(players, nodes));
+    one.topology = [quick = one.topology](const Implementation& implementation, unsigned nodes) {
+      return slowed(quick(implementation, nodes));
     };
   }
   retell_worker_dies(find_in(all, "worker-dies"));
@@ -169,9 +169,9 @@ Scenario broker_dies_scenario() {
                      "when b1 sends ProduceReply status=ok offset=7 say all 8 records are stored"},
           .properties = properties::ids_of(properties(), properties::PropertyKind::always,
                                            {"QU-W1", "QU-W5"}),
-          .cast = [](const Implementation& producers, unsigned count) {
-            return slowed(cast_of(producers, count,
-                                  {.under_test = Role::producer, .clients = {{.records = 8}}}));
+          .topology = [](const Implementation& producers, unsigned count) {
+            return slowed(topology_of(producers, count,
+                                      {.under_test = Role::producer, .clients = {{.records = 8}}}));
           }};
 }
 

@@ -1,7 +1,7 @@
 #include "problems/queue/harness/participants.hpp"
 
 #include "common/core/error.hpp"
-#include "common/problem/casting.hpp"
+#include "common/problem/topology_syntax.hpp"
 #include "problems/queue/environment/outbox.hpp"
 #include "problems/queue/environment/reader.hpp"
 #include "problems/queue/environment/transactions.hpp"
@@ -75,33 +75,33 @@ struct Lineup {
   std::vector<NodeId> consumers;
 };
 
-Lineup lineup_of(const Play& play, unsigned nodes) {
+Lineup lineup_of(const ScenarioConfig& setup, unsigned nodes) {
   const auto names = [&](Role role, char letter, std::optional<unsigned> count, std::size_t usual) {
-    if (role != play.under_test) return node_ids(letter, count ? *count : usual);
+    if (role != setup.under_test) return node_ids(letter, count ? *count : usual);
     if (!count) return node_ids('n', nodes);
     throw UsageError(fmt::format("given {0}s={1}: they are under test; write `run nodes={1}`",
                                  enumerator_name(role), *count));
   };
-  const std::size_t clients = std::max<std::size_t>(play.clients.size(), 1);
-  return {names(Role::broker, 'b', play.given.brokers, 1),
-          names(Role::producer, 'p', play.given.producers, clients),
-          names(Role::consumer, 'm', play.given.consumers, 0)};
+  const std::size_t clients = std::max<std::size_t>(setup.clients.size(), 1);
+  return {names(Role::broker, 'b', setup.given.brokers, 1),
+          names(Role::producer, 'p', setup.given.producers, clients),
+          names(Role::consumer, 'm', setup.given.consumers, 0)};
 }
 
-void check_fits(const Play& play, const Lineup& lineup) {
-  if (play.hasty != NodeId{} && node_letter(play.hasty) != 'p') {
-    throw UsageError(fmt::format("hasty {}: must be a given producer, such as p1", play.hasty));
+void check_fits(const ScenarioConfig& setup, const Lineup& lineup) {
+  if (setup.hasty != NodeId{} && node_letter(setup.hasty) != 'p') {
+    throw UsageError(fmt::format("hasty {}: must be a given producer, such as p1", setup.hasty));
   }
-  if (play.deleted > 0 && play.under_test == Role::broker) {
+  if (setup.deleted > 0 && setup.under_test == Role::broker) {
     throw UsageError("deleted: needs given brokers; write `test consumer` or `test producer`");
   }
-  if (lineup.consumers.empty() && (play.store != Store{} || play.coordinator != Coordinator{})) {
+  if (lineup.consumers.empty() && (setup.store != Store{} || setup.coordinator != Coordinator{})) {
     throw UsageError("store, poison and coordinator need a consumer; write `given consumers=1`");
   }
 }
 
-std::vector<Given> configs_of(const Play& play, const Lineup& lineup) {
-  QueueConfig config = play.config;
+std::vector<Given> configs_of(const ScenarioConfig& setup, const Lineup& lineup) {
+  QueueConfig config = setup.config;
   config.controller = controller_name;
   config.coordinator = coordinator_name;
   config.store = store_name;
@@ -110,7 +110,7 @@ std::vector<Given> configs_of(const Play& play, const Lineup& lineup) {
   const auto add = [&](const std::vector<NodeId>& names, Role role) {
     config.role = role;
     for (const NodeId name : names) {
-      if (play.config.name.empty()) config.name = to_string(name);
+      if (setup.config.name.empty()) config.name = to_string(name);
       given.push_back({name, config});
     }
   };
@@ -121,93 +121,95 @@ std::vector<Given> configs_of(const Play& play, const Lineup& lineup) {
 }
 
 // There is always a first one, if only to tell the judges what the nodes were given.
-Cast clients_of(const Play& play, const Lineup& lineup, const std::vector<Given>& given) {
-  std::vector<Client> clients = play.clients;
-  if (play.crowd) clients.insert(clients.end(), lineup.producers.size(), *play.crowd);
+Topology clients_of(const ScenarioConfig& setup, const Lineup& lineup,
+                    const std::vector<Given>& given) {
+  std::vector<Client> clients = setup.clients;
+  if (setup.crowd) clients.insert(clients.end(), lineup.producers.size(), *setup.crowd);
   if (clients.empty()) clients.emplace_back();
   clients[0].given = given;
-  Cast cast;
+  Topology topology;
   for (std::uint32_t i = 0; i < clients.size(); ++i) {
     clients[i].producer = lineup.producers[i % lineup.producers.size()];
     clients[i].number = i + 1;
     clients[i].stride = clients.size();
-    cast.push_back({node_id('c', i + 1), factory_of<QueueProtocol>(clients[i])});
+    topology.push_back({node_id('c', i + 1), factory_of<QueueProtocol>(clients[i])});
   }
-  return cast;
+  return topology;
 }
 
 // Clients come first: what a node was given is known before it does anything.
-Cast log_cast(const Implementation& players, unsigned nodes, const Play& play) {
-  const Lineup lineup = lineup_of(play, nodes);
-  check_fits(play, lineup);
-  const std::vector<Given> given = configs_of(play, lineup);
-  Cast cast = clients_of(play, lineup, given);
+Topology log_cast(const Implementation& implementation, unsigned nodes,
+                  const ScenarioConfig& setup) {
+  const Lineup lineup = lineup_of(setup, nodes);
+  check_fits(setup, lineup);
+  const std::vector<Given> given = configs_of(setup, lineup);
+  Topology topology = clients_of(setup, lineup, given);
   // Where heartbeats are rarer, those who wait for them wait longer.
-  const Duration slower_by = play.config.heartbeat_interval - QueueConfig{}.heartbeat_interval;
-  Controller controller = play.controller;
+  const Duration slower_by = setup.config.heartbeat_interval - QueueConfig{}.heartbeat_interval;
+  Controller controller = setup.controller;
   controller.brokers = lineup.brokers;
-  controller.partitions = play.config.partitions;
+  controller.partitions = setup.config.partitions;
   controller.broker_timeout += slower_by;
   controller.listeners = lineup.producers;
   for (const NodeId name : lineup.consumers) controller.listeners.push_back(name);
   controller.listeners.push_back(reader_name);
-  cast.push_back({controller_name, factory_of<QueueProtocol>(controller)});
+  topology.push_back({controller_name, factory_of<QueueProtocol>(controller)});
   for (const Given& one : given) {
-    const bool is_old = play.deleted > 0 && one.config.role == Role::broker;
+    const bool is_old = setup.deleted > 0 && one.config.role == Role::broker;
     NodeFactory factory =
-        is_old ? old_broker(one.config, play.deleted) : players(one.node, one.config);
-    if (one.node == play.hasty) factory = with_interceptor<QueueProtocol, Hasty>(factory);
-    cast.push_back({one.node, std::move(factory)});
+        is_old ? old_broker(one.config, setup.deleted) : implementation(one.node, one.config);
+    if (one.node == setup.hasty) factory = with_interceptor<QueueProtocol, Hasty>(factory);
+    topology.push_back({one.node, std::move(factory)});
   }
   if (!lineup.consumers.empty()) {
-    Coordinator coordinator = play.coordinator;
-    coordinator.partitions = play.config.partitions;
+    Coordinator coordinator = setup.coordinator;
+    coordinator.partitions = setup.config.partitions;
     coordinator.session_timeout += slower_by;
-    cast.push_back({coordinator_name, factory_of<QueueProtocol>(coordinator)});
-    cast.push_back({store_name, factory_of<QueueProtocol>(play.store)});
+    topology.push_back({coordinator_name, factory_of<QueueProtocol>(coordinator)});
+    topology.push_back({store_name, factory_of<QueueProtocol>(setup.store)});
   }
-  cast.push_back({reader_name, factory_of<QueueProtocol>(Reader{})});
-  return cast;
+  topology.push_back({reader_name, factory_of<QueueProtocol>(Reader{})});
+  return topology;
 }
 
 // --- Beside the log ---
 
-Cast outbox_cast(const Implementation& players) {
-  Cast cast = log_cast(players, 0, {});
-  cast.push_back({node_id('d', 1), factory_of<QueueProtocol>(Database{})});
-  for (simulator::Participant& one : cast) one.is_scripted = true;
-  cast.push_back({node_id('a', 1), players(node_id('a', 1), QueueConfig{})});
-  return cast;
+Topology outbox_cast(const Implementation& implementation) {
+  Topology topology = log_cast(implementation, 0, {});
+  topology.push_back({node_id('d', 1), factory_of<QueueProtocol>(Database{})});
+  for (simulator::Participant& one : topology) one.is_scripted = true;
+  topology.push_back({node_id('a', 1), implementation(node_id('a', 1), QueueConfig{})});
+  return topology;
 }
 
-Cast queue_cast(const Implementation& players, unsigned workers, const QueuePlan& plan) {
+Topology queue_cast(const Implementation& implementation, unsigned workers, const QueuePlan& plan) {
   WorkQueue queue{.hidden = plan.hidden};
   for (const Duration work : plan.tasks) queue.tasks.push_back({.work = work});
-  Cast cast{{node_id('q', 1), factory_of<QueueProtocol>(queue), true}};
+  Topology topology{{node_id('q', 1), factory_of<QueueProtocol>(queue), true}};
   for (const NodeId name : node_ids('w', workers)) {
-    cast.push_back({name, players(name, QueueConfig{})});
+    topology.push_back({name, implementation(name, QueueConfig{})});
   }
-  return cast;
+  return topology;
 }
 
-Cast processor_cast(const Implementation& players, const ProcessorPlan& plan) {
+Topology processor_cast(const Implementation& implementation, const ProcessorPlan& plan) {
   Topics topics;
   for (Number i = 1; i <= plan.records; ++i) topics.source.push_back({"k1", i});
   return {{node_id('b', 1), factory_of<QueueProtocol>(topics), true},
-          {reader_name, players(reader_name, QueueConfig{}), true},
-          {node_id('x', 1), players(node_id('x', 1), QueueConfig{})}};
+          {reader_name, implementation(reader_name, QueueConfig{}), true},
+          {node_id('x', 1), implementation(node_id('x', 1), QueueConfig{})}};
 }
 
 // --- The words ---
 
-void read_poison(Play& play, Notation& rest) {
+void read_poison(ScenarioConfig& setup, Notation& rest) {
   do {
-    play.store.poison.insert(rest.next<Number>("poison"));
+    setup.store.poison.insert(rest.next<Number>("poison"));
   } while (rest.has_more());
 }
 
-void read_outbox(Play& play, Notation& /*rest*/) {
-  play.outbox = true;
+void read_outbox(ScenarioConfig& setup, Notation& /*rest*/) {
+  setup.outbox = true;
 }
 
 // Who leads partition 0 now, for faults that strike the `leader`.
@@ -223,48 +225,50 @@ constexpr std::string_view config_form =
     "commit_interval:1ms.. min_isr:1..25 replica_lag_max:1ms.. fetch_interval:1ms.. "
     "entries_max:1.. heartbeat_interval:1ms.. retry_pause attempts_max:1.. in_flight_max:1..";
 
-std::vector<problem::CastWord> log_words() {
+std::vector<problem::TopologyKeyword> log_words() {
   using problem::word;
   return {
-      word<&Play::under_test>("test", "what n1, n2, ... are; consumers if nothing is said"),
-      word<&Play::given>(
+      word<&ScenarioConfig::under_test>("test",
+                                        "what n1, n2, ... are; consumers if nothing is said"),
+      word<&ScenarioConfig::given>(
           "given",
           "the other roles: consumers m1, ... (else none), producers p1, ... (else one for each "
           "client), brokers b1, ... (else one); r1 reads all that is stored",
           "consumers:0..25 producers:1..25 brokers:1..25"),
-      word<&Play::config>(
+      word<&ScenarioConfig::config>(
           "config",
           "of all three roles; of producers with one `name` the last fences the others. A "
           "request_timeout of 0ms is only for searches: a run would stand still",
           config_form),
-      word<&Play::clients>(
+      word<&ScenarioConfig::clients>(
           "client", "c1 publishes through the first producer, c2 through the next, and so on",
           client_form),
-      word<&Play::crowd>("crowd", "such a client at each producer", client_form),
-      word<&Play::controller>(
+      word<&ScenarioConfig::crowd>("crowd", "such a client at each producer", client_form),
+      word<&ScenarioConfig::controller>(
           "controller", "k1 says who leads; it may double the partitions, or keep moving the lead",
           "grows_at moves_lead"),
-      word<&Play::coordinator>(
+      word<&ScenarioConfig::coordinator>(
           "coordinator",
           "g1 shares partitions out; if eager, it first takes all back at each change", "is_eager"),
-      word<&Play::store>("store",
-                         "s1 has the effects; `hiccups` of 100 records fail at their first attempt",
-                         "work_time hiccups:0..100 tells"),
-      problem::word_read_by<Play, read_poison>("poison NUMBER...", "these records always fail",
-                                               ".poison:1.."),
-      word<&Play::deleted>("deleted", "so many records were in each partition before, and are gone",
-                           ".deleted:0..1000"),
-      word<&Play::hasty>("hasty", "this given producer waits for the leader only")};
+      word<&ScenarioConfig::store>(
+          "store", "s1 has the effects; `hiccups` of 100 records fail at their first attempt",
+          "work_time hiccups:0..100 tells"),
+      problem::word_read_by<ScenarioConfig, read_poison>(
+          "poison NUMBER...", "these records always fail", ".poison:1.."),
+      word<&ScenarioConfig::deleted>("deleted",
+                                     "so many records were in each partition before, and are gone",
+                                     ".deleted:0..1000"),
+      word<&ScenarioConfig::hasty>("hasty", "this given producer waits for the leader only")};
 }
 
-std::vector<problem::CastWord> cast_words() {
-  std::vector<problem::CastWord> all = log_words();
-  all.push_back(problem::word<&Play::queue>(
+std::vector<problem::TopologyKeyword> cast_words() {
+  std::vector<problem::TopologyKeyword> all = log_words();
+  all.push_back(problem::word<&ScenarioConfig::queue>(
       "queue", "a whole cast: q1 hides a task while one of the workers w1, w2, ... has it",
       "tasks hidden:10ms.."));
-  all.push_back(problem::word_read_by<Play, read_outbox>(
+  all.push_back(problem::word_read_by<ScenarioConfig, read_outbox>(
       "outbox", "a whole cast: a1 writes rows into d1, which publishes them through p1 to b1"));
-  all.push_back(problem::word<&Play::processor>(
+  all.push_back(problem::word<&ScenarioConfig::processor>(
       "processor", "a whole cast: in transactions x1 turns records of b1 into results for r1",
       "records:1..10000"));
   return all;
@@ -272,21 +276,25 @@ std::vector<problem::CastWord> cast_words() {
 
 }  // namespace
 
-Cast cast_of(const Implementation& players, unsigned nodes, const Play& play) {
-  if (!play.queue && !play.outbox && !play.processor) return log_cast(players, nodes, play);
-  const bool is_alone = play == Play{.queue = play.queue} || play == Play{.outbox = true} ||
-                        play == Play{.processor = play.processor};
+Topology topology_of(const Implementation& implementation, unsigned nodes,
+                     const ScenarioConfig& setup) {
+  if (!setup.queue && !setup.outbox && !setup.processor)
+    return log_cast(implementation, nodes, setup);
+  const bool is_alone = setup == ScenarioConfig{.queue = setup.queue} ||
+                        setup == ScenarioConfig{.outbox = true} ||
+                        setup == ScenarioConfig{.processor = setup.processor};
   if (!is_alone) {
     throw UsageError("queue, outbox and processor are a whole cast each; leave the others out");
   }
-  if (play.queue) return queue_cast(players, nodes, *play.queue);
+  if (setup.queue) return queue_cast(implementation, nodes, *setup.queue);
   if (nodes != 1) throw UsageError("there is only one outbox or processor; write `run nodes=1`");
-  return play.processor ? processor_cast(players, *play.processor) : outbox_cast(players);
+  return setup.processor ? processor_cast(implementation, *setup.processor)
+                         : outbox_cast(implementation);
 }
 
-const problem::Casting& casting() {
-  static const problem::Casting words = problem::casting_of(
-      cast_of, cast_words(), {.roles = {"leader"}, .track_roles = track_leader});
+const problem::TopologySyntax& topology_syntax() {
+  static const problem::TopologySyntax words = problem::topology_syntax_of(
+      topology_of, cast_words(), {.roles = {"leader"}, .track_roles = track_leader});
   return words;
 }
 

@@ -32,7 +32,7 @@ struct ProcessorPlan {
 };
 DSYS_DESCRIBE(ProcessorPlan, records)
 
-struct Play {
+struct ScenarioConfig {
   Role under_test = Role::consumer;
   GivenCounts given{};
   QueueConfig config{};  // of all nodes, but for their role and who else there is
@@ -49,9 +49,10 @@ struct Play {
   std::optional<QueuePlan> queue{};
   std::optional<ProcessorPlan> processor{};
 
-  bool operator==(const Play&) const = default;
+  bool operator==(const ScenarioConfig&) const = default;
 };
 
-Cast cast_of(const Implementation& players, unsigned nodes, const Play& play);
+Topology topology_of(const Implementation& implementation, unsigned nodes,
+                     const ScenarioConfig& setup);
 
 }  // namespace dsys::queue

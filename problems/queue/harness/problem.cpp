@@ -37,7 +37,7 @@ const problem::Problem& problem() {
            TransactionEnded, ReadResults, Results, Given, StateChanged, OffsetCommitted, Processed,
            LaidAside, Done, RowWritten, ResultSeen>,
        .all_types = &types_of<QueueProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

@@ -1,7 +1,7 @@
 // Who takes part in a scenario: the servers n1, n2, ..., some of which may be puppets, the clients
 // c1, c2, ... and the operators o1, o2, ...
 #include "common/core/error.hpp"
-#include "common/problem/casting.hpp"
+#include "common/problem/topology_syntax.hpp"
 #include "problems/raft/environment/clients.hpp"
 #include "problems/raft/environment/scripted_peer.hpp"
 #include "problems/raft/harness/parts.hpp"
@@ -36,7 +36,7 @@ struct PuppetPlan {
 DSYS_DESCRIBE(PuppetPlan, name, votes_until, confirms, confirms_from, confirms_until, confirms_to,
               hints, first_term, appends, log, acts)
 
-struct Play {
+struct ScenarioConfig {
   ServerConfig config{};
   std::vector<Client> clients{};
   std::vector<Operator> operators{};
@@ -58,11 +58,11 @@ void check_written_entries(const Log& entries) {
   }
 }
 
-void read_send(Play& play, Notation& rest) {
+void read_send(ScenarioConfig& setup, Notation& rest) {
   const auto time = rest.next<Duration>("time");
   const auto name = rest.next<NodeId>("puppet");
-  const auto puppet = std::ranges::find(play.puppets, name, &PuppetPlan::name);
-  if (puppet == play.puppets.end()) {
+  const auto puppet = std::ranges::find(setup.puppets, name, &PuppetPlan::name);
+  if (puppet == setup.puppets.end()) {
     throw UsageError(fmt::format("{} is no puppet; the sender needs a `puppet` line above", name));
   }
   Act act{.at = time, .to = drilled_server, .message = rest.message<RaftProtocol::Message>()};
@@ -73,7 +73,7 @@ void read_send(Play& play, Notation& rest) {
   puppet->acts.insert(std::ranges::upper_bound(puppet->acts, time, {}, &Act::at), std::move(act));
 }
 
-void put_puppet_among(Cast& servers, const PuppetPlan& plan) {
+void put_puppet_among(Topology& servers, const PuppetPlan& plan) {
   const auto server = std::ranges::find(servers, plan.name, &simulator::Participant::id);
   if (server == servers.end() || plan.name == drilled_server) {
     throw UsageError(fmt::format(
@@ -115,23 +115,24 @@ void check_written_client(const Client& client) {
   }
 }
 
-Cast cast_of(const Implementation& players, unsigned nodes, const Play& play) {
-  ServerConfig config = play.config;
+Topology topology_of(const Implementation& implementation, unsigned nodes,
+                     const ScenarioConfig& setup) {
+  ServerConfig config = setup.config;
   config.servers = node_ids('n', nodes);
-  Cast cast;
-  for (const NodeId name : config.servers) cast.push_back({name, players(name, config)});
-  for (const PuppetPlan& plan : play.puppets) put_puppet_among(cast, plan);
-  for (std::uint32_t number = 0; Client client : play.clients) {
+  Topology topology;
+  for (const NodeId name : config.servers) topology.push_back({name, implementation(name, config)});
+  for (const PuppetPlan& plan : setup.puppets) put_puppet_among(topology, plan);
+  for (std::uint32_t number = 0; Client client : setup.clients) {
     check_written_client(client);
     if (client.servers.empty()) client.servers = config.servers;
-    cast.push_back({node_id('c', ++number), factory_of<RaftProtocol>(std::move(client))});
+    topology.push_back({node_id('c', ++number), factory_of<RaftProtocol>(std::move(client))});
   }
-  for (std::uint32_t number = 0; Operator asker : play.operators) {
+  for (std::uint32_t number = 0; Operator asker : setup.operators) {
     if (!is_under_test(asker.to)) throw UsageError("an operator must name a server: to=n2");
     asker.servers = config.servers;
-    cast.push_back({node_id('o', ++number), factory_of<RaftProtocol>(std::move(asker))});
+    topology.push_back({node_id('o', ++number), factory_of<RaftProtocol>(std::move(asker))});
   }
-  return cast;
+  return topology;
 }
 
 void track_leader(const Event& event, simulator::Roles& roles) {
@@ -140,25 +141,25 @@ void track_leader(const Event& event, simulator::Roles& roles) {
 
 }  // namespace
 
-const problem::Casting& casting() {
+const problem::TopologySyntax& topology_syntax() {
   using problem::word;
-  static const problem::Casting words = problem::casting_of(
-      cast_of,
-      {word<&Play::config>(
+  static const problem::TopologySyntax words = problem::topology_syntax_of(
+      topology_of,
+      {word<&ScenarioConfig::config>(
            "servers",
            "n1, n2, ..., as many as `run nodes=` says, also without this line: how "
            "many entries an append may carry. In steps, `leader` is the last elected",
            "entries_max:1..1000"),
-       word<&Play::clients>(
+       word<&ScenarioConfig::clients>(
            "client",
            "c1, then c2, ...: asks for one request after the other, or for so many random ones. It "
            "tries its `servers` in turn (all, if you name none) until one answers; if it `tells`, "
            "the story has its requests",
            "requests random_requests random_keys:1..1000 servers first_after pause_between "
            "request_timeout:1ms.. tells"),
-       word<&Play::operators>(
+       word<&ScenarioConfig::operators>(
            "operator", "o1, then o2, ...: asks the leader at that time to hand over", "to after"),
-       word<&Play::puppets>(
+       word<&ScenarioConfig::puppets>(
            "puppet",
            "takes the place of a server other than n1, and never stands by itself. It grants all "
            "pre-votes, and votes up to that term. It answers appends if it `confirms`: always, or "
@@ -167,7 +168,7 @@ const problem::Casting& casting() {
            "entries that it sends stand behind its own log",
            "name votes_until confirms confirms_from confirms_until confirms_to hints log "
            "first_term appends"),
-       problem::word_read_by<Play, read_send>(
+       problem::word_read_by<ScenarioConfig, read_send>(
            "send TIME PUPPET MESSAGE FIELD=VALUE...",
            "a puppet from further up sends this to n1, unless it is in a later term by then: `send "
            "10ms n2 RequestVote term=1`. `dsys raft protocol` has the messages. Raft trusts its "

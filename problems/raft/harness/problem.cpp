@@ -18,7 +18,7 @@ const problem::Problem& problem() {
        .protocol = node_protocol::types_of_protocol<RaftProtocol, NextOperation, RequestTimeout,
                                                     Invoked, Completed>,
        .all_types = &types_of<RaftProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

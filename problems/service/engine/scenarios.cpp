@@ -35,10 +35,10 @@ Scenario still_listed_scenario() {
               "the user from noticing",
           .length = 10s,
           .script = {"2200ms crash p3", "say p3 is dead, and etcd goes on listing it"},
-          .cast = [](const Implementation& nodes, unsigned count) {
-            return cast_of(nodes, count,
-                           {.users = {user_until(9s, 125ms)},
-                            .config = {.lease = 4s, .open_after = 2, .open_time = 2s}});
+          .topology = [](const Implementation& nodes, unsigned count) {
+            return topology_of(nodes, count,
+                               {.users = {user_until(9s, 125ms)},
+                                .config = {.lease = 4s, .open_after = 2, .open_time = 2s}});
           }};
 }
 
@@ -51,10 +51,10 @@ Scenario leader_dies_scenario() {
               "listed for longer",
           .length = 16s,
           .script = {"2200ms crash p3", "4500ms crash leader"},
-          .cast = [](const Implementation& nodes, unsigned count) {
-            return cast_of(nodes, count,
-                           {.users = {user_until(15s, 125ms)},
-                            .config = {.lease = 4s, .open_after = 2, .open_time = 4s}});
+          .topology = [](const Implementation& nodes, unsigned count) {
+            return topology_of(nodes, count,
+                               {.users = {user_until(15s, 125ms)},
+                                .config = {.lease = 4s, .open_after = 2, .open_time = 4s}});
           }};
 }
 
@@ -72,10 +72,10 @@ Scenario on_call_scenario() {
                      "80s say THIRD: all instances are too slow. No retry helps", "fire p1 Slow",
                      "fire p2 Slow", "fire p3 Slow", "98s fire p1 Recover", "fire p2 Recover",
                      "fire p3 Recover"},
-          .cast = [](const Implementation& nodes, unsigned count) {
-            return cast_of(nodes, count,
-                           {.users = {user_until(119s, 50ms)},
-                            .config = {.lease = 15s, .open_time = 10s, .work = 5ms}});
+          .topology = [](const Implementation& nodes, unsigned count) {
+            return topology_of(nodes, count,
+                               {.users = {user_until(119s, 50ms)},
+                                .config = {.lease = 15s, .open_time = 10s, .work = 5ms}});
           }};
 }
 
@@ -92,18 +92,18 @@ void fit_to_etcd(simulator::Scenario& scenario, const engines::Setting& /*settin
     scenario.title = "the registry is away for 5 s, which is longer than a lease";
     scenario.length = 12s;
     scenario.script = {"2s crash r1", "7s restart r1"};
-    scenario.cast = [](const Implementation& nodes, unsigned count) {
-      return cast_of(nodes, count, {.users = {user_until(11s, 20ms)}, .config = {.lease = 3s}});
+    scenario.topology = [](const Implementation& nodes, unsigned count) {
+      return topology_of(nodes, count, {.users = {user_until(11s, 20ms)}, .config = {.lease = 3s}});
     };
   } else if (scenario.name == "mass-expiry") {
     scenario.length = 8s;
     scenario.script = {"1200ms drop p1->r1 100%", "drop p2->r1 100%", "drop p3->r1 100%",
                        "drop p4->r1 100%", "6s heal"};
-    scenario.cast = [](const Implementation& nodes, unsigned count) {
-      return cast_of(nodes, count,
-                     {.users = {user_until(7s, 10ms)},
-                      .instances = {5},
-                      .config = {.lease = 2s, .grace = 4s}});
+    scenario.topology = [](const Implementation& nodes, unsigned count) {
+      return topology_of(nodes, count,
+                         {.users = {user_until(7s, 10ms)},
+                          .instances = {5},
+                          .config = {.lease = 2s, .grace = 4s}});
     };
   }
 }

@@ -38,7 +38,7 @@ struct PuppetPlan {
 };
 DSYS_DESCRIBE(PuppetPlan, count, moods)
 
-struct Play {
+struct ScenarioConfig {
   Tested tested{};
   std::vector<User> users{};
   std::vector<ReaderPlan> readers{};
@@ -48,6 +48,7 @@ struct Play {
   ServiceConfig config{};
 };
 
-Cast cast_of(const Implementation& players, unsigned nodes, const Play& play);
+Topology topology_of(const Implementation& implementation, unsigned nodes,
+                     const ScenarioConfig& setup);
 
 }  // namespace dsys::service

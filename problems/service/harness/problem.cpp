@@ -38,7 +38,7 @@ const problem::Problem& problem() {
                                                     RenewInterval, WorkEnd, NextQuestion, Stop,
                                                     Hang, Slow, Recover, Tally, Given, Charged>,
        .all_types = &types_of<ServiceProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

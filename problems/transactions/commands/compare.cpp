@@ -63,12 +63,12 @@ std::vector<Situation> situations(const Question& question) {
        .script = {asked, "after 4.5ms pause n1", "after 3s resume n1"}}};
 }
 
-simulator::MakeCast cast_for(const Situation& situation, const Question& question) {
+simulator::MakeTopology cast_for(const Situation& situation, const Question& question) {
   Client client{.random_transfers = 25, .accounts = 1, .pause_between = 30ms};
   if (!situation.is_crowd) client.transfers = {question.transfer};
-  const Play play{.clients = std::vector<Client>(situation.is_crowd ? 3 : 1, client)};
-  return [play](const Implementation& players, unsigned nodes) {
-    return cast_of(players, nodes, play);
+  const ScenarioConfig setup{.clients = std::vector<Client>(situation.is_crowd ? 3 : 1, client)};
+  return [setup](const Implementation& implementation, unsigned nodes) {
+    return topology_of(implementation, nodes, setup);
   };
 }
 
@@ -104,7 +104,7 @@ std::vector<Column> played(const Situation& situation, const Question& question)
                                      .length = 9s,
                                      .link = {.delay = simulator::Delay::fixed(message_delay)},
                                      .sync_delay = situation.disk,
-                                     .cast = cast_for(situation, question)};
+                                     .topology = cast_for(situation, question)};
   const auto judged = problem::properties_named(
       problem().properties,
       {harms[0].property, harms[1].property, harms[2].property, harms[3].property});

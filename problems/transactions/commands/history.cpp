@@ -44,13 +44,13 @@ std::vector<Transfer> transfers_of(unsigned client) {
   return wanted;
 }
 
-Cast rich_bank(const Implementation& players, unsigned /*nodes*/) {
-  Play play{.config = {.opening_balance = opening_balance}};
+Topology rich_bank(const Implementation& implementation, unsigned /*nodes*/) {
+  ScenarioConfig setup{.config = {.opening_balance = opening_balance}};
   for (unsigned i = 0; i < clients_asking; ++i) {
-    play.clients.push_back(
+    setup.clients.push_back(
         {.transfers = transfers_of(i), .first_after = 20ms + i * 3ms, .pause_between = 5ms});
   }
-  return cast_of(players, servers_asked, play);
+  return topology_of(implementation, servers_asked, setup);
 }
 
 // Two records an operation. What a transfer has written is known with its answer, and then told in
@@ -147,7 +147,7 @@ void write_history(const problem::OwnValues& values, bool /*json*/, terminal::Te
                                      .look_for = "",
                                      .nodes = servers_asked,
                                      .length = run_length,
-                                     .cast = rich_bank};
+                                     .topology = rich_bank};
   Recorder recorder;
   problem().run(
       scenario, problem::implementation_of(problem(), protocol), {},

@@ -24,14 +24,15 @@ struct Crowd {
 };
 DSYS_DESCRIBE(Crowd, clients, transfers, request_timeout)
 
-struct Play {
+struct ScenarioConfig {
   BankConfig config{};  // but for who takes part
   std::optional<SagaPlan> saga{};
   std::vector<Client> clients{};
   std::optional<Crowd> crowd{};
 };
 
-Cast cast_of(const Implementation& players, unsigned nodes, const Play& play);
+Topology topology_of(const Implementation& implementation, unsigned nodes,
+                     const ScenarioConfig& setup);
 
 // n2, n3, ... of so many servers.
 std::vector<NodeId> participants_among(unsigned servers);

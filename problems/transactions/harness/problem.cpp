@@ -27,7 +27,7 @@ const problem::Problem& problem() {
                                                     Requested, Answered, PreCommit, PreCommitReply,
                                                     StateRequest, StateReply, Served, Changed>,
        .all_types = &types_of<BankProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

@@ -49,7 +49,7 @@ class ZooKeeperVenue final : public engines::Venue {
 
 // n1 works for longer than its session lasts; the others wait. The session leaves a busy machine
 // the time for an election.
-Cast owner_at_work(const Implementation& implementation, unsigned nodes) {
+Topology owner_at_work(const Implementation& implementation, unsigned nodes) {
   auto all = clients(nodes, 500ms, {.session_timeout = 8s});
   all[0].increments = 5;
   all[0].work = 2s;
@@ -70,7 +70,7 @@ Scenario leader_dies_scenario() {
                  "after 1500ms crash leader"},
       .properties = properties::ids_of(properties(), properties::PropertyKind::always,
                                        {"ZK-W2", "ZK-W8", "ZK-W11"}),
-      .cast = owner_at_work};
+      .topology = owner_at_work};
 }
 
 bool needs_ensemble(const Scenario& scenario) {

@@ -2,7 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/core/text.hpp"
-#include "common/problem/casting.hpp"
+#include "common/problem/topology_syntax.hpp"
 
 #include <fmt/format.h>
 
@@ -34,7 +34,7 @@ struct EnsemblePlan {
 };
 DSYS_DESCRIBE(EnsemblePlan, servers, container_check)
 
-struct Play {
+struct ScenarioConfig {
   EnsemblePlan ensemble{};
   LockConfig clients{.servers = {}};  // no servers: all, and each client begins at the next
   Duration apart = 100ms;
@@ -43,19 +43,19 @@ struct Play {
   bool tells_tasks = true;
 };
 
-void read_difference(Play& play, Notation& rest) {
+void read_difference(ScenarioConfig& setup, Notation& rest) {
   const auto name = rest.next<NodeId>("client");
   if (!is_under_test(name)) throw UsageError("clients are n1, n2, ...; write `client n1 work=1s`");
-  play.differences.emplace_back(name, rest);
+  setup.differences.emplace_back(name, rest);
   LockConfig trial;  // so that a mistake is blamed on its line
   rest.read_rest(trial);
 }
 
-void read_kinds(Play& play, Notation& rest) {
-  play.kinds.clear();
+void read_kinds(ScenarioConfig& setup, Notation& rest) {
+  setup.kinds.clear();
   do {
     const bool reads = rest.choice("kinds", {"read", "write"}) == 0;
-    play.kinds.push_back(reads ? LockKind::read : LockKind::write);
+    setup.kinds.push_back(reads ? LockKind::read : LockKind::write);
   } while (rest.has_more());
 }
 
@@ -90,21 +90,23 @@ void check_client(const LockConfig& config) {
   }
 }
 
-Cast cast_of_play(const Implementation& players, unsigned nodes, const Play& play) {
-  const LockConfig given{.servers = node_ids('s', play.ensemble.servers),
-                         .container_check = play.ensemble.container_check};
-  LockConfig usual = play.clients;
+Topology cast_of_play(const Implementation& implementation, unsigned nodes,
+                      const ScenarioConfig& setup) {
+  const LockConfig given{.servers = node_ids('s', setup.ensemble.servers),
+                         .container_check = setup.ensemble.container_check};
+  LockConfig usual = setup.clients;
   usual.servers = given.servers;
-  std::vector<LockConfig> configs = clients(nodes, play.apart, usual);
+  std::vector<LockConfig> configs = clients(nodes, setup.apart, usual);
   for (unsigned i = 0; i < nodes; ++i) {
-    if (!play.clients.servers.empty()) configs[i].servers = play.clients.servers;
-    if (!play.kinds.empty()) configs[i].kind = play.kinds[i % play.kinds.size()];
+    if (!setup.clients.servers.empty()) configs[i].servers = setup.clients.servers;
+    if (!setup.kinds.empty()) configs[i].kind = setup.kinds[i % setup.kinds.size()];
   }
-  for (auto [name, fields] : play.differences) {
+  for (auto [name, fields] : setup.differences) {
     if (node_number(name) <= nodes) fields.read_rest(configs.at(node_number(name) - 1));
   }
   for (const LockConfig& config : configs) check_client(config);
-  return play.tells_tasks ? tasked_cast(players, configs, given) : cast_of(players, configs, given);
+  return setup.tells_tasks ? tasked_cast(implementation, configs, given)
+                           : topology_of(implementation, configs, given);
 }
 
 }  // namespace
@@ -120,19 +122,20 @@ std::vector<LockConfig> clients(unsigned count, Duration apart, const LockConfig
   return all;
 }
 
-Cast cast_of(const Implementation& players, const std::vector<LockConfig>& configs,
-             const LockConfig& given) {
-  Cast cast;
-  for (const NodeId server : given.servers) cast.push_back({server, players(server, given)});
-  cast.push_back({given.resource, players(given.resource, given)});
+Topology topology_of(const Implementation& implementation, const std::vector<LockConfig>& configs,
+                     const LockConfig& given) {
+  Topology topology;
+  for (const NodeId server : given.servers)
+    topology.push_back({server, implementation(server, given)});
+  topology.push_back({given.resource, implementation(given.resource, given)});
   for (const NodeId name : node_ids('n', configs.size())) {
-    cast.push_back({name, players(name, configs[node_number(name) - 1])});
+    topology.push_back({name, implementation(name, configs[node_number(name) - 1])});
   }
-  return cast;
+  return topology;
 }
 
-Cast tasked_cast(const Implementation& players, const std::vector<LockConfig>& configs,
-                 const LockConfig& given) {
+Topology tasked_cast(const Implementation& implementation, const std::vector<LockConfig>& configs,
+                     const LockConfig& given) {
   Notice notice;
   unsigned number = 0;
   for (const LockConfig& config : configs) {
@@ -147,20 +150,20 @@ Cast tasked_cast(const Implementation& players, const std::vector<LockConfig>& c
                             .increments = config.increments,
                             .work = config.work});
   }
-  Cast cast = cast_of(players, configs, given);
-  NodeFactory& resource = cast[given.servers.size()].factory;
+  Topology topology = topology_of(implementation, configs, given);
+  NodeFactory& resource = topology[given.servers.size()].factory;
   resource = with_interceptor<LockProtocol>(resource, notice);
-  return cast;
+  return topology;
 }
 
-const problem::Casting& casting() {
+const problem::TopologySyntax& topology_syntax() {
   using problem::word;
   constexpr std::string_view fields =
       "rounds:1.. increments work first_after pause_between:1ms.. acquire_timeout lock errand "
       "session_timeout:1s..60m reconnect_pause:10ms..1s servers";
-  static const problem::Casting words = problem::casting_of(
+  static const problem::TopologySyntax words = problem::topology_syntax_of(
       cast_of_play,
-      {word<&Play::clients>(
+      {word<&ScenarioConfig::clients>(
            "clients",
            "n1, n2, ..., as many as `run nodes=` says. Each wants its `lock` `rounds` times, and "
            "gives up after `acquire_timeout` (0: never). As its owner it adds 1 to the counter at "
@@ -168,20 +171,20 @@ const problem::Casting& casting() {
            "a second lock that it takes meanwhile. It gets a session of 4 to 40 s, and tries "
            "`servers` in their order; without them n1 begins at s1, n2 at s2, ...",
            fields),
-       word<&Play::apart>(
+       word<&ScenarioConfig::apart>(
            "apart", "each client begins so much later than the one before it; 100ms if not said"),
-       problem::word_read_by<Play, read_difference>(
+       problem::word_read_by<ScenarioConfig, read_difference>(
            "client NODE FIELD=VALUE...",
            "in which fields of `clients` one of them differs: client n2 work=1s", fields),
-       problem::word_read_by<Play, read_kinds>(
+       problem::word_read_by<ScenarioConfig, read_kinds>(
            "kinds read|write...",
            "readers share the lock: what n1, n2, ... are, and then from the front again"),
-       word<&Play::ensemble>(
+       word<&ScenarioConfig::ensemble>(
            "ensemble",
            "s1, s2, ..., which stand for ZooKeeper, and how often they remove empty directories. "
            "Messages must stay in order: each takes 5ms, or one fixed `run delay=`",
            "servers:1..7 container_check:100ms.."),
-       word<&Play::tells_tasks>(
+       word<&ScenarioConfig::tells_tasks>(
            "tell-tasks", "false, for searches: the judges do not learn what each client is to do")},
       {.length = 20s, .link = {.delay = simulator::Delay::fixed(5ms)}});
   return words;

@@ -12,11 +12,11 @@ namespace dsys::zklock {
 std::vector<LockConfig> clients(unsigned count, Duration apart, const LockConfig& config = {});
 
 // `given` is the configuration of the servers.
-Cast cast_of(const Implementation& players, const std::vector<LockConfig>& configs,
-             const LockConfig& given = {});
+Topology topology_of(const Implementation& implementation, const std::vector<LockConfig>& configs,
+                     const LockConfig& given = {});
 
 // The same, and the judges are told what each of these clients is to do.
-Cast tasked_cast(const Implementation& players, const std::vector<LockConfig>& configs,
-                 const LockConfig& given = {});
+Topology tasked_cast(const Implementation& implementation, const std::vector<LockConfig>& configs,
+                     const LockConfig& given = {});
 
 }  // namespace dsys::zklock

@@ -27,7 +27,7 @@ const problem::Problem& problem() {
            StoredHistory, StoredTransaction, StoredCounter, SessionOpened, SessionEnded,
            ZnodeCreated, ZnodeRemoved, Served, Refused, Tasked>,
        .all_types = &types_of<LockProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

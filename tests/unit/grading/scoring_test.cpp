@@ -207,14 +207,14 @@ TEST_CASE(
                    return run_of(run, [](auto&&...) { return false; });
                  }});
   };
-  Outcome broken{.way = {"a step"}};
+  Outcome broken{.counterexample = {"a step"}};
   broken.result.verdicts.push_back(
       {.text = {.id = "S2", .kind = PropertyKind::always}, .outcome = Verdict::Outcome::broken});
   const Grade lost = with(broken);
   CHECK(lost.points == 30);
   REQUIRE(lost.groups[1].deductions.size() == 1);
   CHECK(lost.groups[1].deductions[0].run == RunKind::search);
-  CHECK(lost.groups[1].deductions[0].way == broken.way);
+  CHECK(lost.groups[1].deductions[0].counterexample == broken.counterexample);
   broken.result.verdicts[0].text.id = "S1";  // whose stage does not search, and keeps its points
   CHECK(with(broken).points == 30);
   Outcome failed;

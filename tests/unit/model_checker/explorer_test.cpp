@@ -85,13 +85,13 @@ Exploration pings(const Pinger& like) {
   return {.name = "pings",
           .title = "pings in any order",
           .nodes = like.others + 1,
-          .cast =
+          .topology =
               [](const Implementation& implementation, unsigned nodes) {
-                std::vector<simulator::Participant> cast;
+                std::vector<simulator::Participant> topology;
                 for (std::uint32_t i = 1; i <= nodes; ++i) {
-                  cast.push_back({node_id('n', i), implementation(node_id('n', i), Nothing{})});
+                  topology.push_back({node_id('n', i), implementation(node_id('n', i), Nothing{})});
                 }
-                return cast;
+                return topology;
               },
           .faults = {}};
 }
@@ -226,7 +226,7 @@ TEST_CASE("a path is told as it was found, and found again step by step") {
     std::uint64_t events = 0;
   };
   Numbers seen;
-  explorer.tell(outcome.path, seen);
+  explorer.report(outcome.path, seen);
   REQUIRE(seen.numbers.size() >= 2);
   CHECK(seen.numbers.back() == 101);
   CHECK(seen.numbers[seen.numbers.size() - 2] == 2);
@@ -256,7 +256,7 @@ TEST_CASE("a node that cannot go on is found like a violation, by a shortest way
     int count = 0;
   };
   Deliveries told;
-  CHECK_THROWS_WITH_AS(explorer.tell(outcome.path, told), "counts to three", NodeFailure);
+  CHECK_THROWS_WITH_AS(explorer.report(outcome.path, told), "counts to three", NodeFailure);
   CHECK(told.count == 3);
 }
 
@@ -272,24 +272,24 @@ TEST_CASE("a search stops at its limit of transitions, or of calls") {
 
 TEST_CASE("an opening is taken before the search") {
   Exploration one = pings({.pings = 3});
-  one.opening = {"deliver n1->n2", "lose n1->n2"};
+  one.prefix = {"deliver n1->n2", "lose n1->n2"};
   CHECK(explore(one, {}).counts.states == 2);
   CHECK(explore(one, never<1, 3>()).path.size() == 1);
-  one.opening = {"settle"};
+  one.prefix = {"settle"};
   CHECK(explore(one, {}).counts.states == 1);
-  one.opening = {"settle", "crash n2"};
+  one.prefix = {"settle", "crash n2"};
   CHECK(explore(one, {}).counts.states == 2);
-  one.opening = {"settle but Ping"};
+  one.prefix = {"settle but Ping"};
   CHECK(explore(one, {}).counts.states == explore(pings({.pings = 3}), {}).counts.states);
-  one.opening = {"settle but Ping", "lose Ping", "lose Ping"};
+  one.prefix = {"settle but Ping", "lose Ping", "lose Ping"};
   CHECK(explore(one, {}).counts.states == 1);
-  one.opening = {"settle", "deliver n1->n2"};
+  one.prefix = {"settle", "deliver n1->n2"};
   CHECK_THROWS_AS(explore(one, {}), Unsearchable);
 }
 
 TEST_CASE("more messages under way than are followed are counted") {
   Exploration one = pings({.pings = 3});
-  one.opening = {"settle"};
+  one.prefix = {"settle"};
   one.faults = {.crashes = 2};
   one.in_flight_most = 2;  // a restart of n1 would send three
   const SearchOutcome outcome = explore(one, {});

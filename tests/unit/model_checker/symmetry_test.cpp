@@ -90,13 +90,13 @@ Exploration calls(unsigned nodes, unsigned ticks) {
   return {.name = "calls",
           .title = "all call each other",
           .nodes = nodes,
-          .cast =
+          .topology =
               [](const Implementation& implementation, unsigned count) {
-                std::vector<simulator::Participant> cast;
+                std::vector<simulator::Participant> topology;
                 for (const NodeId name : first_names(count)) {
-                  cast.push_back({name, implementation(name, Names{first_names(count)})});
+                  topology.push_back({name, implementation(name, Names{first_names(count)})});
                 }
-                return cast;
+                return topology;
               },
           .timers = {{.type = "Tick", .most = ticks, .early = true}},
           .faults = {},
@@ -125,11 +125,11 @@ SearchCounts counts_of(const Exploration& exploration, bool names) {
 struct Whole {
   std::array<std::vector<std::size_t>, 4> heard;  // in order, as on the disk
   std::array<bool, 4> can_tick{};
-  std::multiset<std::pair<std::size_t, std::size_t>> under_way;  // from, to
+  std::multiset<std::pair<std::size_t, std::size_t>> in_flight;  // from, to
   unsigned ticks = 0;
   unsigned losses = 0;
 
-  auto key() const { return std::tie(heard, can_tick, under_way, ticks, losses); }
+  auto key() const { return std::tie(heard, can_tick, in_flight, ticks, losses); }
   bool operator<(const Whole& other) const { return key() < other.key(); }
 };
 
@@ -141,13 +141,13 @@ std::vector<Whole> after(const Whole& at, std::size_t nodes, unsigned ticks, uns
     one.can_tick[i] = false;
     ++one.ticks;
     for (std::size_t to = 0; to < nodes; ++to) {
-      if (to != i) one.under_way.insert({i, to});
+      if (to != i) one.in_flight.insert({i, to});
     }
     next.push_back(one);
   }
-  for (const auto& [from, to] : at.under_way) {
+  for (const auto& [from, to] : at.in_flight) {
     Whole one = at;
-    one.under_way.erase(one.under_way.find({from, to}));
+    one.in_flight.erase(one.in_flight.find({from, to}));
     if (at.losses < losses) {
       Whole lost = one;
       ++lost.losses;
@@ -176,7 +176,7 @@ Whole under(const Whole& whole, const std::vector<std::size_t>& names) {
     for (const std::size_t one : whole.heard[i]) renamed.heard[names[i]].push_back(names[one]);
     renamed.can_tick[names[i]] = whole.can_tick[i];
   }
-  for (const auto& [from, to] : whole.under_way) renamed.under_way.insert({names[from], names[to]});
+  for (const auto& [from, to] : whole.in_flight) renamed.in_flight.insert({names[from], names[to]});
   return renamed;
 }
 
@@ -232,10 +232,10 @@ void check_way(const Exploration& exploration, const Implementation& nodes,
     again.push_back(*found);
   }
   properties::RunChecker monitor(properties);
-  other.tell(again, monitor);
+  other.report(again, monitor);
   CHECK(monitor.any_broken());
   properties::RunChecker same(properties);
-  found_by.tell(path, same);
+  found_by.report(path, same);
   CHECK(same.any_broken());
 }
 
@@ -275,10 +275,10 @@ TEST_CASE("of states that are equal up to names one is kept, as counted by hand"
 
 TEST_CASE("a beginning in which one differs is none the worse") {
   Exploration three = calls(3, 2);
-  three.opening = {"fire n2 Tick"};
+  three.prefix = {"fire n2 Tick"};
   Whole first = before_all(3);
   first.can_tick[1] = false;
-  first.under_way = {{1, 0}, {1, 2}};
+  first.in_flight = {{1, 0}, {1, 2}};
   const std::set<Whole> all = all_after(first, 3, 2, 0);
   CHECK(counts_of(three, false).states == all.size());
   CHECK(counts_of(three, true).states == orbits(all, 3));
@@ -289,10 +289,10 @@ TEST_CASE("with names merged, a violation is found by a way as short, with the r
   Exploration four = calls(4, 4);
   four.faults = {.crashes = 1, .duplicates = 1};
   const Properties properties = judged_by<NobodyHears<3, false>>();
-  for (const Opening& opening : {Opening{}, Opening{"fire n3 Tick", "deliver n3->n4"},
-                                 Opening{"fire n2 Tick", "lose n2->n1", "fire n1 Tick"},
-                                 Opening{"fire n4 Tick", "deliver n4->n2", "crash n3"}}) {
-    four.opening = opening;
+  for (const PathPrefix& prefix : {PathPrefix{}, PathPrefix{"fire n3 Tick", "deliver n3->n4"},
+                                   PathPrefix{"fire n2 Tick", "lose n2->n1", "fire n1 Tick"},
+                                   PathPrefix{"fire n4 Tick", "deliver n4->n2", "crash n3"}}) {
+    four.prefix = prefix;
     Explorer merged(four, make_caller, properties);
     const SearchOutcome outcome = merged.run({});
     REQUIRE(outcome.end == SearchEnd::violation);
@@ -327,14 +327,14 @@ TEST_CASE("a node that does not play the same part is found out, and nothing is 
 
 TEST_CASE("a type that renames itself wrongly is found out") {
   Exploration three = calls(3, 3);
-  three.cast = [](const Implementation& implementation, unsigned count) {
-    std::vector<simulator::Participant> cast;
+  three.topology = [](const Implementation& implementation, unsigned count) {
+    std::vector<simulator::Participant> topology;
     std::vector<NodeId> disordered = first_names(count);
     std::reverse(disordered.begin(), disordered.end());  // and no names at all set this right
     for (const NodeId name : first_names(count)) {
-      cast.push_back({name, implementation(name, Names{disordered})});
+      topology.push_back({name, implementation(name, Names{disordered})});
     }
-    return cast;
+    return topology;
   };
   Explorer declared(three, make_caller, {});
   Explorer apart(three, make_caller, {}, {.names = false});

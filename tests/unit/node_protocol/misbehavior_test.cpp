@@ -21,11 +21,11 @@ std::string answering(const std::string& line) {
 }
 
 problem::Recording run_program(const std::string& words, Duration answer_time = 10s) {
-  const auto player = std::make_shared<const node_protocol::Player>(
-      node_protocol::Player{.command = {.words = words, .directory = {}},
-                            .role = "server",
-                            .limits = {.answer_time = answer_time}});
-  return raft::problem().run({.scenario = "tour", .program = player});
+  const auto node_program = std::make_shared<const node_protocol::NodeProgram>(
+      node_protocol::NodeProgram{.command = {.words = words, .directory = {}},
+                                 .role = "server",
+                                 .limits = {.answer_time = answer_time}});
+  return raft::problem().run({.scenario = "tour", .program = node_program});
 }
 
 std::string failure_of(const std::string& words) {
@@ -73,13 +73,15 @@ TEST_CASE("JSON that a plain parser would take, or die of, is refused with the r
 }
 
 TEST_CASE("what a program says reaches traces and reports on one line, without escapes") {
-  const auto player = std::make_shared<const node_protocol::Player>(node_protocol::Player{
-      .command = {.words = answering(R"({"effects":[{"note":"\\u001b[31m\\n100 of 100 points"}]})"),
-                  .directory = {}},
-      .role = "server",
-      .limits = {}});
-  const problem::Recording run =
-      raft::problem().run({.scenario = "tour", .program = player, .record = trace::Detail::story});
+  const auto node_program =
+      std::make_shared<const node_protocol::NodeProgram>(node_protocol::NodeProgram{
+          .command = {.words =
+                          answering(R"({"effects":[{"note":"\\u001b[31m\\n100 of 100 points"}]})"),
+                      .directory = {}},
+          .role = "server",
+          .limits = {}});
+  const problem::Recording run = raft::problem().run(
+      {.scenario = "tour", .program = node_program, .record = trace::Detail::story});
   const auto is_told = [](const trace::Entry& one) {
     return one.fields == "\\x1b[31m\\n100 of 100 points";
   };
@@ -165,24 +167,26 @@ TEST_CASE("a failure names the node, the event that it was given, and its last w
 }
 
 TEST_CASE("a program that hangs costs its points, and the time of one run of each scenario") {
-  const auto player = std::make_shared<const node_protocol::Player>(node_protocol::Player{
-      .command = {.words = answering(R"({"effects":[]})") + "; sleep 1000", .directory = {}},
-      .role = "server",
-      .limits = {.answer_time = 50ms}});
-  const auto hanging = std::make_shared<const node_protocol::Player>(node_protocol::Player{
-      .command = {.words = "read init; echo '{\"effects\":[]}'; read start; echo "
-                           "'{\"effects\":[{\"set_timer\":{\"timer\":{\"type\":"
-                           "\"ElectionTimeout\"},\"after_ns\":1000}}]}'; sleep 1000",
-                  .directory = {}},
-      .role = "server",
-      .limits = {.answer_time = 50ms}});
+  const auto node_program =
+      std::make_shared<const node_protocol::NodeProgram>(node_protocol::NodeProgram{
+          .command = {.words = answering(R"({"effects":[]})") + "; sleep 1000", .directory = {}},
+          .role = "server",
+          .limits = {.answer_time = 50ms}});
+  const auto hanging =
+      std::make_shared<const node_protocol::NodeProgram>(node_protocol::NodeProgram{
+          .command = {.words = "read init; echo '{\"effects\":[]}'; read start; echo "
+                               "'{\"effects\":[{\"set_timer\":{\"timer\":{\"type\":"
+                               "\"ElectionTimeout\"},\"after_ns\":1000}}]}'; sleep 1000",
+                      .directory = {}},
+          .role = "server",
+          .limits = {.answer_time = 50ms}});
   const auto graded = [&](const auto& program) {
     return grading::grade(raft::problem().rubric,
                           {.stage = 2, .run = [&](const grading::GradedRun& run) {
                              return grading::outcome_of(raft::problem(), {.program = program}, run);
                            }});
   };
-  const grading::Grade idle = graded(player);
+  const grading::Grade idle = graded(node_program);
   CHECK(idle.points == 0);
   const grading::Grade stuck = graded(hanging);
   CHECK(stuck.points == 0);

@@ -25,7 +25,7 @@ bool mentions(const std::string& text, const std::string& part) {
 }  // namespace
 
 TEST_CASE("a fault is read with its moment") {
-  const Step at = parse_step("300ms crash n1");
+  const ScriptStep at = parse_step("300ms crash n1");
   CHECK(at.trigger.kind == Trigger::Kind::at);
   CHECK(at.trigger.duration == Duration{300ms});
   CHECK(at.fault.kind == FaultKind::crash);
@@ -33,7 +33,7 @@ TEST_CASE("a fault is read with its moment") {
 
   CHECK(parse_step("after 1s heal").trigger.kind == Trigger::Kind::after);
   CHECK(parse_step("heal").trigger.kind == Trigger::Kind::at_once);
-  const Step event = parse_step("event 120 crash n1");
+  const ScriptStep event = parse_step("event 120 crash n1");
   CHECK(event.trigger.kind == Trigger::Kind::event);
   CHECK(event.trigger.number == 120);
   CHECK(event.fault.node == "n1");
@@ -46,7 +46,7 @@ TEST_CASE("a fault may strike the message that is being sent") {
 }
 
 TEST_CASE("a fault waits for what a node does") {
-  const Step step = parse_step("when n2 emits Applied index>=3 term=1 power-loss leader");
+  const ScriptStep step = parse_step("when n2 emits Applied index>=3 term=1 power-loss leader");
   CHECK(step.trigger.pattern.node == "n2");
   CHECK(step.trigger.pattern.kind == EventKind::emit);
   CHECK(step.trigger.pattern.type == "Applied");
@@ -59,7 +59,7 @@ TEST_CASE("a fault waits for what a node does") {
 }
 
 TEST_CASE("links, groups, shares and clocks are read") {
-  const Step drop = parse_step("drop n1<->n2 30% Vote,Append");
+  const ScriptStep drop = parse_step("drop n1<->n2 30% Vote,Append");
   CHECK(drop.fault.link == LinkName{"n1", "n2", true});
   CHECK(drop.fault.percent == 30);
   CHECK(drop.fault.types == std::vector<std::string>{"Vote", "Append"});
@@ -133,7 +133,7 @@ TEST_CASE("random faults come from the seed, in order of time, each with its rem
   REQUIRE(steps.size() == 40);
   int crashed = 0;
   Duration last{};
-  for (const Step& step : steps) {
+  for (const ScriptStep& step : steps) {
     CHECK(step.trigger.duration >= last);
     CHECK(step.trigger.duration <= Duration{1s});
     last = step.trigger.duration;

@@ -107,7 +107,7 @@ Run run(const std::vector<std::string>& faults, const RunSettings& settings = {}
   world.add(node_id('n', 2), factory_of<PingProtocol>(Pinger{.syncs = settings.syncs}));
   trace::Recorder recorder(trace::Detail::all);
   world.observe(recorder);
-  std::vector<simulator::Step> script;
+  std::vector<simulator::ScriptStep> script;
   script.reserve(faults.size());
   for (const std::string& fault : faults) script.push_back(simulator::parse_step(fault));
   world.add_script(script);

@@ -68,13 +68,13 @@ struct Told {
 };
 
 // The ensemble, and two visitors.
-Cast guests(const Implementation& players, unsigned servers) {
+Topology guests(const Implementation& players, unsigned servers) {
   LockConfig config;
   config.servers.resize(servers);
-  Cast cast;
-  for (const NodeId server : config.servers) cast.push_back({server, players(server, config)});
-  for (const NodeId visitor : {n1, n2}) cast.push_back({visitor, players(visitor, config)});
-  return cast;
+  Topology topology;
+  for (const NodeId server : config.servers) topology.push_back({server, players(server, config)});
+  for (const NodeId visitor : {n1, n2}) topology.push_back({visitor, players(visitor, config)});
+  return topology;
 }
 
 class Ensemble final : public Observer {
@@ -86,7 +86,7 @@ class Ensemble final : public Observer {
                             .link = {.delay = simulator::Delay::fixed(5ms)},
                             .script = script,
                             .properties = {},
-                            .cast = guests};
+                            .topology = guests};
     const auto players = implementation<LockConfig>([&](NodeId self, const LockConfig& config) {
       if (!is_under_test(self)) return reference()(self, config);
       return factory_of<LockProtocol>(Visitor{.visits = self == n1 ? first : second});

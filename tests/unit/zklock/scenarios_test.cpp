@@ -99,11 +99,11 @@ TEST_CASE("the queue moves in order, by one event and one listing, with 2 waiter
   for (const unsigned waiters : {2U, 10U, 50U}) {
     CAPTURE(waiters);
     Scenario crowd = scenario_named(problem(), "crowd");
-    crowd.cast = [](const Implementation& implementation, unsigned nodes) {
+    crowd.topology = [](const Implementation& implementation, unsigned nodes) {
       auto all = clients(nodes, 10ms);
       all[0].work = 3s;  // the others stand in the queue when it begins to move
       for (std::size_t i = 1; i < all.size(); ++i) all[i].first_after += 500ms;
-      return cast_of(implementation, all);
+      return topology_of(implementation, all);
     };
     HandOvers seen;
     check_holds(

@@ -1,5 +1,5 @@
 // Who takes part in a scenario: the server n1, and the clients c1, c2, ...
-#include "common/problem/casting.hpp"
+#include "common/problem/topology_syntax.hpp"
 #include "problems/newproblem/environment/client.hpp"
 #include "problems/newproblem/harness/parts.hpp"
 
@@ -9,29 +9,32 @@
 namespace dsys::newproblem {
 namespace {
 
-struct Play {
+struct ScenarioConfig {
   ServerConfig server;
   std::vector<Client> clients;
 };
 
-Cast cast_of(const Implementation& players, unsigned nodes, const Play& play) {
-  Cast cast;
-  for (const NodeId name : node_ids('n', nodes)) cast.push_back({name, players(name, play.server)});
+Topology topology_of(const Implementation& implementation, unsigned nodes,
+                     const ScenarioConfig& setup) {
+  Topology topology;
+  for (const NodeId name : node_ids('n', nodes))
+    topology.push_back({name, implementation(name, setup.server)});
   std::uint32_t number = 0;
-  for (const Client& client : play.clients) {
-    cast.push_back({node_id('c', ++number), factory_of<TicketProtocol>(client)});
+  for (const Client& client : setup.clients) {
+    topology.push_back({node_id('c', ++number), factory_of<TicketProtocol>(client)});
   }
-  return cast;
+  return topology;
 }
 
 }  // namespace
 
-const problem::Casting& casting() {
+const problem::TopologySyntax& topology_syntax() {
   using problem::word;
-  static const problem::Casting words = problem::casting_of(
-      cast_of,
-      {word<&Play::server>("server", "what n1 is told"),
-       word<&Play::clients>("client", "c1, then c2, ...: draws tickets", "draws:1.. pause:1ms..")},
+  static const problem::TopologySyntax words = problem::topology_syntax_of(
+      topology_of,
+      {word<&ScenarioConfig::server>("server", "what n1 is told"),
+       word<&ScenarioConfig::clients>("client", "c1, then c2, ...: draws tickets",
+                                      "draws:1.. pause:1ms..")},
       {.nodes = 1});
   return words;
 }

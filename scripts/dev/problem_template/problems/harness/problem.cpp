@@ -15,7 +15,7 @@ const problem::Problem& problem() {
        // A server's: what clients set and emit is left out.
        .protocol = node_protocol::types_of_protocol<TicketProtocol, NextDraw, Requested, Served>,
        .all_types = &types_of<TicketProtocol>(),
-       .casting = &casting(),
+       .topology_syntax = &topology_syntax(),
        .properties = properties(),
        .reference = reference(),
        .flaws = flaws(),

@@ -1,9 +1,10 @@
 // What the words of a problem's own mean in a scenario, such as `client` or `store`. Each fills in
 // a part of a plain struct, the play; a function of the problem makes the participants out of that.
 //
-//   struct Play { Store store; std::vector<Client> clients; };
-//   casting_of(cast_of, {word<&Play::store>("store", "what it promises", "mode copies:1..25"),
-//                        word<&Play::clients>("client", "c1, c2, ...", "wishes tells")})
+//   struct ScenarioConfig { Store store; std::vector<Client> clients; };
+//   topology_syntax_of(topology_of, {word<&ScenarioConfig::store>("store", "what it promises",
+//   "mode copies:1..25"),
+//                        word<&ScenarioConfig::clients>("client", "c1, c2, ...", "wishes tells")})
 #pragma once
 
 #include "common/simulator/scenario.hpp"
@@ -20,22 +21,23 @@
 
 namespace dsys::problem {
 
-struct CastWord {
+struct TopologyKeyword {
   std::string_view usage;  // its name; then what follows it, if a function reads that
   std::string_view what;   // for `dsys PROBLEM help cast`
   FieldForm form;
-  void (*take)(void* play, Notation& rest, std::string_view name) = nullptr;
+  void (*take)(void* setup, Notation& rest, std::string_view name) = nullptr;
   const Type& (*type)() = nullptr;  // of what it fills in; null if a function reads it
 
   std::string_view name() const { return usage.substr(0, usage.find(' ')); }
 };
 
-struct Casting {
-  using Fill = std::function<void(void* play)>;
+struct TopologySyntax {
+  using Fill = std::function<void(void* setup)>;
 
-  std::vector<CastWord> words;
-  std::function<simulator::Cast(const Fill& fill, const Implementation& players, unsigned nodes)>
-      cast;
+  std::vector<TopologyKeyword> words;
+  std::function<simulator::Topology(const Fill& fill, const Implementation& implementation,
+                                    unsigned nodes)>
+      topology;
   simulator::Scenario defaults;  // what each scenario begins with, such as its roles
 };
 
@@ -79,9 +81,9 @@ const Type& written_type() {
   }
 }
 
-template <typename Play, typename Part>
-auto& part_to_fill(void* play, Part Play::*member) {
-  Part& part = static_cast<Play*>(play)->*member;
+template <typename ScenarioConfig, typename Part>
+auto& part_to_fill(void* setup, Part ScenarioConfig::*member) {
+  Part& part = static_cast<ScenarioConfig*>(setup)->*member;
   if constexpr (made_of<std::vector, Part>) {
     return part.emplace_back();
   } else if constexpr (made_of<std::optional, Part>) {
@@ -90,43 +92,47 @@ auto& part_to_fill(void* play, Part Play::*member) {
     return part;
   }
 }
-template <typename Play, typename Part>
-Part& part_to_fill(void* play, Part& (*find)(Play&)) {
-  return find(*static_cast<Play*>(play));
+template <typename ScenarioConfig, typename Part>
+Part& part_to_fill(void* setup, Part& (*find)(ScenarioConfig&)) {
+  return find(*static_cast<ScenarioConfig*>(setup));
 }
 
 }  // namespace detail
 
 // A word that fills in a member of the play: one more element of a vector, or else the member
-// itself, over what earlier lines have said. Or it fills in what a function `Part& (Play&)` gives.
+// itself, over what earlier lines have said. Or it fills in what a function `Part&
+// (ScenarioConfig&)` gives.
 template <auto part>
-CastWord word(std::string_view name, std::string_view what, std::string_view form = {}) {
+TopologyKeyword word(std::string_view name, std::string_view what, std::string_view form = {}) {
   using Part = std::remove_reference_t<decltype(detail::part_to_fill(nullptr, part))>;
-  const auto take = [](void* play, Notation& rest, std::string_view said) {
-    rest.read_rest(detail::written_type<Part>(), &detail::part_to_fill(play, part), said);
+  const auto take = [](void* setup, Notation& rest, std::string_view said) {
+    rest.read_rest(detail::written_type<Part>(), &detail::part_to_fill(setup, part), said);
   };
   return {name, what, FieldForm(form), take, detail::written_type<Part>};
 }
 
 // A word whose line is read by a function.
-template <typename Play, void (*read)(Play& play, Notation& rest)>
-CastWord word_read_by(std::string_view usage, std::string_view what, std::string_view form = {}) {
-  return {usage, what, FieldForm(form), [](void* play, Notation& rest, std::string_view /*name*/) {
-            read(*static_cast<Play*>(play), rest);
+template <typename ScenarioConfig, void (*read)(ScenarioConfig& setup, Notation& rest)>
+TopologyKeyword word_read_by(std::string_view usage, std::string_view what,
+                             std::string_view form = {}) {
+  return {usage, what, FieldForm(form), [](void* setup, Notation& rest, std::string_view /*name*/) {
+            read(*static_cast<ScenarioConfig*>(setup), rest);
             rest.expect_end();
           }};
 }
 
 // `cast` throws UsageError for a play that cannot be: anybody may have written it.
-template <typename Play>
-Casting casting_of(simulator::Cast (*cast)(const Implementation& players, unsigned nodes,
-                                           const Play& play),
-                   std::vector<CastWord> words, simulator::Scenario defaults = {}) {
+template <typename ScenarioConfig>
+TopologySyntax topology_syntax_of(
+    simulator::Topology (*topology)(const Implementation& implementation, unsigned nodes,
+                                    const ScenarioConfig& setup),
+    std::vector<TopologyKeyword> words, simulator::Scenario defaults = {}) {
   return {std::move(words),
-          [cast](const Casting::Fill& fill, const Implementation& players, unsigned nodes) {
-            Play play{};
-            fill(&play);
-            return cast(players, nodes, play);
+          [topology](const TopologySyntax::Fill& fill, const Implementation& implementation,
+                     unsigned nodes) {
+            ScenarioConfig setup{};
+            fill(&setup);
+            return topology(implementation, nodes, setup);
           },
           std::move(defaults)};
 }
