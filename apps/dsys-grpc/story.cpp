@@ -45,7 +45,7 @@ void print_head(const Plan& plan, terminal::Terminal& terminal) {
 
 void print_outcome(const Outcome& outcome, terminal::Terminal& terminal) {
   for (const Attempt& one : outcome.attempts) {
-    terminal.labelled(
+    terminal.labeled(
         fmt::format("{:>6}ms  server  ", one.at / 1ms),
         fmt::format("attempt {}, {}ms left: {}, {}", one.number, std::max(one.left, 0ns) / 1ms,
                     one.has_charged ? "takes the money" : "knows the key",
@@ -55,7 +55,7 @@ void print_outcome(const Outcome& outcome, terminal::Terminal& terminal) {
   const std::string paid = charges == 0   ? "nothing"
                            : charges == 1 ? "once"
                                           : fmt::format("{} times", charges);
-  terminal.labelled(
+  terminal.labeled(
       fmt::format("{:>6}ms  client  ", outcome.took / 1ms),
       terminal.styled(charges > 1 ? Style::bad : Style::plain,
                       fmt::format("gets {}: the customer has paid {}", outcome.status, paid)));

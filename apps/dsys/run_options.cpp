@@ -141,20 +141,20 @@ void EngineWords::refuse(const problem::Problem& problem, const Words& words) {
   }
 }
 
-void add_diagram_options(OptionParser& parser, visualizer::Pictures& pictures) {
+void add_diagram_options(OptionParser& parser, visualizer::DiagramOptions& diagrams) {
   constexpr std::string_view group = "To look at";
-  parser.add_option("--html", "FILE", pictures.html, "write a page that steps through the run")
+  parser.add_option("--html", "FILE", diagrams.html, "write a page that steps through the run")
       .in_group(group);
-  parser.add_option("--svg", "FILE", pictures.svg, "write a picture, for a slide").in_group(group);
-  parser.add_flag("--mermaid", pictures.mermaid, "print a sequence diagram, for a document")
+  parser.add_option("--svg", "FILE", diagrams.svg, "write a picture, for a slide").in_group(group);
+  parser.add_flag("--mermaid", diagrams.mermaid, "print a sequence diagram, for a document")
       .in_group(group);
-  parser.add_flag("--shiviz", pictures.shiviz, "print a log with vector clocks, for ShiViz")
+  parser.add_flag("--shiviz", diagrams.shiviz, "print a log with vector clocks, for ShiViz")
       .in_group(group);
   parser
-      .add_option("--from", "WHEN", pictures.from,
+      .add_option("--from", "WHEN", diagrams.from,
                   "where these three begin: 300ms, or a step of the page")
       .in_group(group);
-  parser.add_option("--to", "WHEN", pictures.to, "where they end").in_group(group);
+  parser.add_option("--to", "WHEN", diagrams.to, "where they end").in_group(group);
 }
 
 void PlayerWords::add_to(OptionParser& parser, const problem::Problem& problem) {

@@ -82,7 +82,7 @@ struct PlayerWords {
 };
 
 // --html, --svg, --mermaid, --shiviz, --from, and --to.
-void add_diagram_options(OptionParser& parser, visualizer::Pictures& pictures);
+void add_diagram_options(OptionParser& parser, visualizer::DiagramOptions& diagrams);
 
 // --lanes and --no-lanes.
 struct LaneFlags {

@@ -40,7 +40,7 @@ class LiveRun final : public properties::RunDriver, public Observer {
         site_(std::string(offer.system.title), audience.on_unready),
         venue_(offer.engine.make_venue(site_, setting_, scenario_)) {}
 
-  problem::Recording record() {
+  problem::RunOutput record() {
     std::vector<std::string_view> judged = judged_by(offer_.problem, scenario_, request_);
     std::erase_if(judged, [&](std::string_view id) { return !offer_.why_not_judged(id).empty(); });
     trace::Recorder recorder(request_.record);
@@ -199,7 +199,7 @@ class LiveRun final : public properties::RunDriver, public Observer {
 
 }  // namespace
 
-problem::Recording run(const Offer& offer, problem::RunRequest request, const Audience& audience) {
+problem::RunOutput run(const Offer& offer, problem::RunRequest request, const Audience& audience) {
   offer.check_played(request.scenario);
   if (request.variant) offer.check_played(*request.variant);
   return LiveRun(offer, std::move(request), audience).record();

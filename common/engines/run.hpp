@@ -26,7 +26,7 @@ struct Audience {
 
 // Unless the request has a length, a run ends early when no node has anything left to do. Throws
 // UsageError before anything is started; later ExternalError and net::Interrupted.
-problem::Recording run(const Offer& offer, problem::RunRequest request,
+problem::RunOutput run(const Offer& offer, problem::RunRequest request,
                        const Audience& audience = {});
 
 }  // namespace dsys::engines

@@ -28,11 +28,11 @@ std::optional<Installation> program_named(std::string_view name) {
 }
 
 // Whether the other jars of its folder belong to a jar, or it names what it needs by itself.
-enum class Neighbours : bool { left_out, taken };
+enum class Neighbors : bool { left_out, taken };
 
 // Finds NAME1.2.3.jar. The virtual machine starts quickly, and writes only into its own folder.
 std::optional<Installation> jar_named(std::string_view name, const files::path& folder,
-                                      Neighbours neighbours) {
+                                      Neighbors neighbors) {
   const auto java = find_program("java");
   if (!java) return std::nullopt;
   std::error_code ignored;
@@ -45,7 +45,7 @@ std::optional<Installation> jar_named(std::string_view name, const files::path& 
         .place = jar,
         .words = {*java, "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
                   "-XX:-UsePerfData", "-Djava.io.tmpdir=.", "-Djava.net.preferIPv4Stack=true",
-                  "-cp", neighbours == Neighbours::taken ? jar.parent_path() / "*" : jar},
+                  "-cp", neighbors == Neighbors::taken ? jar.parent_path() / "*" : jar},
         .version = stem.substr(name.size())};
   }
   return std::nullopt;
@@ -53,8 +53,8 @@ std::optional<Installation> jar_named(std::string_view name, const files::path& 
 
 std::optional<Installation> find_zookeeper() {
   const std::string home = variable("ZOOKEEPER_HOME");
-  if (!home.empty()) return jar_named("zookeeper-", home + "/lib", Neighbours::taken);
-  return jar_named("zookeeper-", "/usr/share/java", Neighbours::left_out);
+  if (!home.empty()) return jar_named("zookeeper-", home + "/lib", Neighbors::taken);
+  return jar_named("zookeeper-", "/usr/share/java", Neighbors::left_out);
 }
 
 std::optional<Installation> find_kafka() {
@@ -63,7 +63,7 @@ std::optional<Installation> find_kafka() {
     const std::string shared = variable("XDG_DATA_HOME");
     home = (shared.empty() ? variable("HOME") + "/.local/share" : shared) + "/dsys/kafka";
   }
-  return jar_named("kafka_2.13-", home + "/libs", Neighbours::taken);
+  return jar_named("kafka_2.13-", home + "/libs", Neighbors::taken);
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ constexpr std::size_t path_lines_max = 14;
 // --- The events that lead to a break ---
 
 // The run as it is told: the shrunk one, if there is one.
-problem::Recording run_again(const Graded& graded, const Deduction& deduction) {
+problem::RunOutput run_again(const Graded& graded, const Deduction& deduction) {
   const narration::ShrunkRun* const shrunk = find_shrunk(graded, deduction);
   const narration::FailingRun failing_run = failing_run_of(deduction);
   problem::RunRequest request{.scenario = failing_run.scenario,
@@ -51,7 +51,7 @@ bool is_timer(const trace::Entry& entry) {
 // As a close-up, which by itself leaves timers out.
 void print_events(std::span<const trace::Entry> entries, terminal::Terminal& terminal) {
   for (const trace::Entry& entry : entries) {
-    if (is_timer(entry)) terminal.labelled(trace::columns_of(entry), trace::content_of(entry));
+    if (is_timer(entry)) terminal.labeled(trace::columns_of(entry), trace::content_of(entry));
     narration::print_close_up(std::span(&entry, 1), terminal);
   }
 }
@@ -228,13 +228,13 @@ void print_story_of(const Graded& graded, const GroupResult& result, const Deduc
   print_reason(told, terminal);
   if (deduction.kind == Deduction::Kind::not_seen) print_unanswered(graded, deduction, terminal);
   if (graded.hints != Hints::none) {
-    terminal.labelled("    Hint:   ", hint_of(graded.problem->rubric, group, told));
+    terminal.labeled("    Hint:   ", hint_of(graded.problem->rubric, group, told));
   }
   if (graded.hints == Hints::both) {
-    terminal.labelled("    More:   ", fmt::format("{} {}", group.hint, group.second_hint));
+    terminal.labeled("    More:   ", fmt::format("{} {}", group.hint, group.second_hint));
   }
-  terminal.labelled("    Read:   ", fmt::format("dsys {} read --section \"{}\"",
-                                                graded.problem->name, group.section));
+  terminal.labeled("    Read:   ", fmt::format("dsys {} read --section \"{}\"",
+                                               graded.problem->name, group.section));
   narration::print_command("    Replay: ", replay_command(graded, deduction), terminal);
 }
 
@@ -262,8 +262,8 @@ void print_in_report(const Graded& graded, const ReportedDeduction& one,
 
 // --- One run to look at ---
 
-visualizer::Sight sight_of_deduction(const Graded& graded, const problem::Group& group,
-                                     const Deduction& deduction) {
+visualizer::RunView view_of_deduction(const Graded& graded, const problem::Group& group,
+                                      const Deduction& deduction) {
   const problem::Problem& problem = *graded.problem;
   const narration::FailingRun failing_run = failing_run_of(deduction);
   std::vector<std::string_view> judged;
@@ -272,48 +272,48 @@ visualizer::Sight sight_of_deduction(const Graded& graded, const problem::Group&
   narration::RunSpec run{.scenario = failing_run.scenario,
                          .run = shrunk == nullptr ? failing_run.options : shrunk->options};
   run.run.stop_when_broken = true;
-  visualizer::Sight sight =
+  visualizer::RunView view =
       deduction.run == RunKind::search
-          ? visualizer::sight_of_path(problem, graded.implementation,
-                                      {.exploration = failing_run.scenario, .properties = judged},
-                                      deduction.counterexample)
-          : visualizer::sight_of_run(problem, graded.implementation, run, judged);
-  sight.title = fmt::format("{} {}: {} lost in {}", group.id, group.name,
-                            counted(deduction.points, "point"), deduction.scenario);
-  sight.about = deduction.run == RunKind::search
-                    ? sight.about
-                    : fmt::format("Seed {}: {}.", deduction.seed,
-                                  find_scenario(problem, deduction.scenario)->title);
+          ? visualizer::view_of_path(problem, graded.implementation,
+                                     {.exploration = failing_run.scenario, .properties = judged},
+                                     deduction.counterexample)
+          : visualizer::view_of_run(problem, graded.implementation, run, judged);
+  view.title = fmt::format("{} {}: {} lost in {}", group.id, group.name,
+                           counted(deduction.points, "point"), deduction.scenario);
+  view.about = deduction.run == RunKind::search
+                   ? view.about
+                   : fmt::format("Seed {}: {}.", deduction.seed,
+                                 find_scenario(problem, deduction.scenario)->title);
   if (graded.hints != Hints::none) {
-    sight.about +=
+    view.about +=
         fmt::format(" Hint: {}", hint_of(problem.rubric, group, as_told(graded, deduction)));
   }
-  sight.command = replay_command(graded, deduction);
-  visualizer::Film& film = sight.films[0];
-  if (deduction.kind == Deduction::Kind::not_seen || !film.is_broken)
-    film.point = deduction_sentence(deduction);
-  film.is_broken = true;
-  return sight;
+  view.command = replay_command(graded, deduction);
+  visualizer::Recording& recording = view.recordings[0];
+  if (deduction.kind == Deduction::Kind::not_seen || !recording.is_broken)
+    recording.point = deduction_sentence(deduction);
+  recording.is_broken = true;
+  return view;
 }
 
 }  // namespace
 
-visualizer::Album album_of_deductions(const Graded& graded) {
-  visualizer::Album album{
+visualizer::Page page_of_deductions(const Graded& graded) {
+  visualizer::Page page{
       .title = fmt::format("dsys {} grade: {}", graded.problem->name, graded.implementation.text()),
       .if_empty = "No point is lost."};
   for (const ReportedDeduction& one : reported_deductions(graded.grade)) {
     if (has_never_run(*one.deduction)) {
-      album.if_empty =
+      page.if_empty =
           fmt::format("There is no run to show: the program {}", one.deduction->failure->what);
       break;
     }
     if (one.deduction->kind == Deduction::Kind::not_run) continue;
     if (one.same_as.empty()) {
-      album.sights.push_back(sight_of_deduction(graded, *one.result->group, *one.deduction));
+      page.views.push_back(view_of_deduction(graded, *one.result->group, *one.deduction));
     }
   }
-  return album;
+  return page;
 }
 
 std::string replay_command(const Graded& graded, const Deduction& deduction) {

@@ -22,6 +22,6 @@ void print_stories(const Graded& graded, terminal::Terminal& terminal);
 std::vector<std::string> group_stories(const Graded& graded);
 
 // And as runs to look at.
-visualizer::Album album_of_deductions(const Graded& graded);
+visualizer::Page page_of_deductions(const Graded& graded);
 
 }  // namespace dsys::grading

@@ -40,7 +40,7 @@ void print_group(const GroupResult& result, terminal::Terminal& terminal) {
     if (std::count(causes.begin(), causes.end(), what) == 0) causes.push_back(what);
   }
   const std::string why = fmt::format("{}", fmt::join(causes, ", "));
-  terminal.labelled(
+  terminal.labeled(
       fmt::format("  {} {:<3} ",
                   terminal.styled(is_full ? terminal::Style::good : terminal::Style::bad,
                                   fmt::format("{:>2} of {:>2}", result.points, of)),
@@ -98,11 +98,11 @@ void print_not_searched(const Graded& all, terminal::Terminal& terminal) {
   const auto& left_out = all.grade.not_searched;
   if (left_out.empty()) return;
   terminal.line();
-  terminal.labelled("Not searched         ",
-                    fmt::format("every order of events, in {} (this costs no point): {}.",
-                                left_out.size() == 1 ? left_out[0].exploration
-                                                     : fmt::format("{} searches", left_out.size()),
-                                reason_of(left_out[0].why)));
+  terminal.labeled("Not searched         ",
+                   fmt::format("every order of events, in {} (this costs no point): {}.",
+                               left_out.size() == 1 ? left_out[0].exploration
+                                                    : fmt::format("{} searches", left_out.size()),
+                               reason_of(left_out[0].why)));
 }
 
 void print_next(const Graded& all, const GradeOptions& options, terminal::Terminal& terminal) {
@@ -152,10 +152,10 @@ void print_grade(const Graded& all, const GradeOptions& options, terminal::Termi
   }
   print_stories(all, terminal);
   terminal.line();
-  terminal.labelled(
+  terminal.labeled(
       "An operation costs   ",
       fmt::format("{} (scenario {}).", per_operation(all.efficiency), rubric.efficiency_scenario));
-  terminal.labelled("The reference's      ", per_operation(all.reference) + ".");
+  terminal.labeled("The reference's      ", per_operation(all.reference) + ".");
   print_not_searched(all, terminal);
   if (options.timing) print_timing(all, terminal);
   terminal.line();

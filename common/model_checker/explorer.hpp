@@ -212,7 +212,7 @@ class Explorer {
   static std::uint32_t judged(Self& self, std::uint32_t monitor, std::uint32_t observation) {
     if (observation == 0) return monitor;
     const std::uint64_t key = (std::uint64_t{monitor} << 32U) | observation;
-    const std::uint32_t* const known = self.judgements_.find(key);
+    const std::uint32_t* const known = self.judgments_.find(key);
     if (known != nullptr) return *known;
     if constexpr (std::is_const_v<Self>) {
       return no_monitor;
@@ -220,7 +220,7 @@ class Explorer {
       const bool all_names = (observation & under_all_names) != 0;
       const std::uint32_t next =
           all_names ? self.judge_together(monitor, observation) : self.judge(monitor, observation);
-      self.judgements_.put(key, next);
+      self.judgments_.put(key, next);
       return next;
     }
   }
@@ -341,7 +341,7 @@ class Explorer {
   FlatTable<Outcomes> outcomes_;
   std::vector<Outcome> outcome_list_;
   std::vector<std::uint32_t> sent_;
-  FlatTable<std::uint32_t> judgements_;
+  FlatTable<std::uint32_t> judgments_;
 
   // Of symmetric nodes; each table has for each number what it is under each renaming.
   std::string asymmetry_;

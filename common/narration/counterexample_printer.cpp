@@ -33,8 +33,8 @@ bool is_shown(const trace::Entry& entry) {
 void print_entry(const trace::Entry& entry, terminal::Terminal& terminal) {
   const bool is_fault = entry.kind == EventKind::fault;
   const auto step = entry.time / 1ms;
-  terminal.labelled(
-      fmt::format("{:>6}  {}", step, with_node_colours(trace::place_of(entry), terminal)),
+  terminal.labeled(
+      fmt::format("{:>6}  {}", step, with_node_colors(trace::place_of(entry), terminal)),
       terminal.styled(is_fault ? terminal::Style::fault : terminal::Style::plain,
                       trace::content_of(entry)));
 }

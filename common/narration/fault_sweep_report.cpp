@@ -59,11 +59,11 @@ class Trying {
       problem::RunRequest request = request_of(again);
       request.measures = injected_faults[i].fault_type ==
                          fault_injection::FaultType::power_loss;  // its end is told
-      const problem::Recording recording = problem_.run(request);
-      const properties::RunResult& result = recording.result;
+      const problem::RunOutput run_output = problem_.run(request);
+      const properties::RunResult& result = run_output.result;
       const std::scoped_lock lock(mutex_);
-      const bool is_broken = !recording.final_state.empty() && !result.is_fine();
-      final_states[i] = is_broken ? "something is violated" : recording.final_state;
+      const bool is_broken = !run_output.final_state.empty() && !result.is_fine();
+      final_states[i] = is_broken ? "something is violated" : run_output.final_state;
       note(i + 1, again, result);
       tried_.broken_by[injected_faults[i].fault_type] += result.is_fine() ? 0 : 1;
       if (options_.progress) options_.progress(++done, injected_faults.size());
@@ -139,8 +139,8 @@ void print_moments(const EveryFault& tried, terminal::Terminal& terminal) {
       terminal.styled(terminal::Style::strong,
                       fmt::format("  {:<32} {}", "power fails right after", "in the end")));
   for (const CrashPoint& one : tried.moments) {
-    terminal.labelled(fmt::format("  {:<32} ", one.after),
-                      fmt::format("{}", fmt::join(one.ends, "; or ")));
+    terminal.labeled(fmt::format("  {:<32} ", one.after),
+                     fmt::format("{}", fmt::join(one.ends, "; or ")));
   }
 }
 

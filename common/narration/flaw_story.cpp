@@ -20,12 +20,12 @@ using Entries = std::span<const trace::Entry>;
 
 // --- The two runs ---
 
-void play_search(const problem::Problem& problem, const Plot& plot, unsigned jobs,
+void play_search(const problem::Problem& problem, const StorySpec& spec, unsigned jobs,
                  FlawStory& story) {
-  const std::string name(plot.flaw->exploration);
+  const std::string name(spec.flaw->exploration);
   story.search = find_exploration(problem, name);
   story.explored = problem.explore(
-      {.exploration = name, .variant = std::string(plot.flaw->id), .limits = {.jobs = jobs}});
+      {.exploration = name, .variant = std::string(spec.flaw->id), .limits = {.jobs = jobs}});
   const problem::Path& path = story.explored.path;
   problem::Path reference = problem.retrace({.exploration = name, .leaves_out = true}, path.steps);
   story.entries = path.entries;
@@ -34,22 +34,24 @@ void play_search(const problem::Problem& problem, const Plot& plot, unsigned job
   story.reference_holds = !reference.broken && !reference.failure;
 }
 
-void play_scenario(problem::Problem problem, const Book& book, const Plot& plot, FlawStory& story) {
-  const properties::Exposure& first = plot.flaw->exposures.front();
-  problem.scenarios.insert(problem.scenarios.begin(), book.scenarios.begin(), book.scenarios.end());
-  plot.head.blamed_for([&] {
+void play_scenario(problem::Problem problem, const StoriesFile& stories, const StorySpec& spec,
+                   FlawStory& story) {
+  const properties::Exposure& first = spec.flaw->exposures.front();
+  problem.scenarios.insert(problem.scenarios.begin(), stories.scenarios.begin(),
+                           stories.scenarios.end());
+  spec.head.blamed_for([&] {
     story.scenario =
-        scenario_named(problem, plot.scenario.empty() ? first.scenario : plot.scenario);
+        scenario_named(problem, spec.scenario.empty() ? first.scenario : spec.scenario);
   });
-  story.seed = plot.scenario.empty() ? first.seed : plot.seed;
+  story.seed = spec.scenario.empty() ? first.seed : spec.seed;
   problem::RunRequest request{
       .scenario = std::string(story.scenario->name),
-      .properties = {plot.property.empty() ? first.property : plot.property},
+      .properties = {spec.property.empty() ? first.property : spec.property},
       .options = {.seed = story.seed},
       .record = trace::Detail::all};
-  problem::Recording reference = problem.run(request);
-  request.variant = plot.flaw->id;
-  problem::Recording flawed = problem.run(request);
+  problem::RunOutput reference = problem.run(request);
+  request.variant = spec.flaw->id;
+  problem::RunOutput flawed = problem.run(request);
   story.entries = std::move(flawed.entries);
   story.reference_entries = std::move(reference.entries);
   story.verdict = flawed.result.verdicts[0];
@@ -58,16 +60,16 @@ void play_scenario(problem::Problem problem, const Book& book, const Plot& plot,
 
 // --- What is told of them ---
 
-std::size_t place_among(Entries entries, const Moment& moment, std::string_view word,
-                        const Plot& plot) {
+std::size_t place_among(Entries entries, const EventSelector& selector, std::string_view word,
+                        const StorySpec& spec) {
   std::vector<std::size_t> places;
   for (std::size_t i = 0; i < entries.size(); ++i) {
-    if (any_means(moment.events, entries[i])) places.push_back(i);
+    if (any_means(selector.events, entries[i])) places.push_back(i);
   }
-  if (places.empty() || places.size() < moment.count) {
-    plot.head.refuse(fmt::format("what its `{}` names happens {} times", word, places.size()));
+  if (places.empty() || places.size() < selector.count) {
+    spec.head.refuse(fmt::format("what its `{}` names happens {} times", word, places.size()));
   }
-  return moment.count == 0 ? places.back() : places[moment.count - 1];
+  return selector.count == 0 ? places.back() : places[selector.count - 1];
 }
 
 // Up to the event that breaks the property, and the notes with which its node goes on at once.
@@ -82,12 +84,12 @@ Entries up_to_break(const FlawStory& story) {
   return all.first(end);
 }
 
-Entries told_part(const Plot& plot, const FlawStory& story) {
+Entries told_part(const StorySpec& spec, const FlawStory& story) {
   Entries part = up_to_break(story);
-  if (plot.until) {
-    part = Entries(story.entries).first(place_among(story.entries, *plot.until, "until", plot) + 1);
+  if (spec.until) {
+    part = Entries(story.entries).first(place_among(story.entries, *spec.until, "until", spec) + 1);
   }
-  if (plot.from) return part.subspan(place_among(part, *plot.from, "from", plot));
+  if (spec.from) return part.subspan(place_among(part, *spec.from, "from", spec));
   // The opening of a search has no steps.
   while (story.search != nullptr && !part.empty() && part[0].time == 0ms) part = part.subspan(1);
   return part;
@@ -106,22 +108,22 @@ bool has_words(std::string_view sentence, std::string_view words) {
   return false;
 }
 
-bool belongs_to_plot(const trace::Entry& entry, const Step& step, const Plot& plot) {
-  if (any_means(plot.hidden, entry)) return false;
+bool belongs_to_spec(const trace::Entry& entry, const StoryStep& step, const StorySpec& spec) {
+  if (any_means(spec.hidden, entry)) return false;
   if (entry.kind == EventKind::fault) return true;
-  if (plot.shown.empty() ? step.is_bare : !any_means(plot.shown, entry)) return false;
-  return plot.about.empty() ||
-         std::any_of(plot.about.begin(), plot.about.end(),
+  if (spec.shown.empty() ? step.is_bare : !any_means(spec.shown, entry)) return false;
+  return spec.about.empty() ||
+         std::any_of(spec.about.begin(), spec.about.end(),
                      [&](std::string_view words) { return has_words(step.note.fields, words); });
 }
 
-void choose_steps(const Phrases& phrases, const Plot& plot, FlawStory& story) {
-  const Entries part = told_part(plot, story);
-  const std::size_t mistake = place_among(part, plot.mistake, "mistake", plot);
+void choose_steps(const Phrases& phrases, const StorySpec& spec, FlawStory& story) {
+  const Entries part = told_part(spec, story);
+  const std::size_t mistake = place_among(part, spec.mistake, "mistake", spec);
   bool may_repeat = false;  // the mistake stands alone
   for (std::size_t i = 0; i < part.size(); ++i) {
-    Step step{.note = phrases.as_note(part[i]), .is_bare = !phrases.sentence_of(part[i])};
-    if (i != mistake && !belongs_to_plot(part[i], step, plot)) continue;
+    StoryStep step{.note = phrases.as_note(part[i]), .is_bare = !phrases.sentence_of(part[i])};
+    if (i != mistake && !belongs_to_spec(part[i], step, spec)) continue;
     if (i != mistake && may_repeat && story.steps.back().note.node == step.note.node &&
         story.steps.back().note.fields == step.note.fields) {
       ++story.steps.back().repeats;
@@ -141,33 +143,33 @@ std::string filled_from(Entries run, std::string_view sentence, const ProtocolTy
 
 }  // namespace
 
-std::string Step::text() const {
+std::string StoryStep::text() const {
   return repeats == 0 ? note.fields : fmt::format("{} ({} times)", note.fields, repeats + 1);
 }
 
 std::optional<FlawStory> story_of(const problem::Problem& problem, const properties::Flaw& flaw,
                                   unsigned jobs) {
-  const Book book = book_of(problem);
-  const auto plot = std::find_if(book.plots.begin(), book.plots.end(),
-                                 [&](const Plot& one) { return one.flaw->id == flaw.id; });
-  if (plot == book.plots.end()) return std::nullopt;
+  const StoriesFile stories = stories_of(problem);
+  const auto spec = std::find_if(stories.specs.begin(), stories.specs.end(),
+                                 [&](const StorySpec& one) { return one.flaw->id == flaw.id; });
+  if (spec == stories.specs.end()) return std::nullopt;
   FlawStory story;
-  if (plot->scenario.empty() && !flaw.exploration.empty()) {
-    play_search(problem, *plot, jobs, story);
+  if (spec->scenario.empty() && !flaw.exploration.empty()) {
+    play_search(problem, *spec, jobs, story);
   } else {
-    play_scenario(problem, book, *plot, story);
+    play_scenario(problem, stories, *spec, story);
   }
-  choose_steps(book.phrases, *plot, story);
+  choose_steps(stories.phrases, *spec, story);
   const ProtocolTypes& protocol = *problem.all_types;
-  story.before = filled_from(story.entries, plot->before, protocol);
-  story.wrong = filled_from(story.entries, plot->wrong, protocol);
-  story.after = filled_from(story.entries, plot->after, protocol);
-  story.reference = filled_from(story.reference_entries, plot->reference, protocol);
+  story.before = filled_from(story.entries, spec->before, protocol);
+  story.wrong = filled_from(story.entries, spec->wrong, protocol);
+  story.after = filled_from(story.entries, spec->after, protocol);
+  story.reference = filled_from(story.reference_entries, spec->reference, protocol);
   return story;
 }
 
 void check_stories(const problem::Problem& problem) {
-  for (const simulator::Scenario& one : book_of(problem).scenarios) check_written(problem, one);
+  for (const simulator::Scenario& one : stories_of(problem).scenarios) check_written(problem, one);
   for (const simulator::Scenario& one : problem.scenarios) (void)Watch(problem, one);
 }
 

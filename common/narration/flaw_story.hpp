@@ -12,7 +12,7 @@
 
 namespace dsys::narration {
 
-struct Step {
+struct StoryStep {
   trace::Entry note;        // or a fault; with the number, time and node of its event
   std::size_t repeats = 0;  // so often the same follows at once
   bool is_bare = false;     // no phrase fits: it has a type and fields for a sentence
@@ -34,7 +34,7 @@ struct FlawStory {
   bool reference_holds = false;
 
   std::string before;  // may be empty, as may `after`
-  std::vector<Step> steps;
+  std::vector<StoryStep> steps;
   std::size_t mistake = 0;  // among the steps
   std::string wrong;        // what is wrong there
   std::string after;

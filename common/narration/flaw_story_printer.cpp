@@ -35,9 +35,9 @@ void print_told_steps(const narration::FlawStory& told, terminal::Terminal& term
     const terminal::Style style = is_mistake ? terminal::Style::strong
                                   : is_fault ? terminal::Style::fault
                                              : terminal::Style::plain;
-    terminal.labelled(label, terminal.styled(style, told.steps[i].text()));
+    terminal.labeled(label, terminal.styled(style, told.steps[i].text()));
     if (!is_mistake) continue;
-    terminal.labelled(
+    terminal.labeled(
         terminal.styled(terminal::Style::bad, ">>") + std::string(when.size() + 6, ' '),
         terminal.styled(terminal::Style::bad, "The mistake: ") + told.wrong);
   }
@@ -60,27 +60,29 @@ std::optional<Arrow> arrow_of(const trace::Entry& note, std::span<const trace::E
 // False if there are no lanes on this screen.
 bool print_told_lanes(const narration::FlawStory& told, LaneChoice choice,
                       terminal::Terminal& terminal) {
-  std::vector<Beat> beats;
-  for (const narration::Step& step : told.steps) {
-    beats.push_back({step.note, arrow_of(step.note, told.entries)});
-    beats.back().entry.fields = step.text();
+  std::vector<StoryEntry> story_entries;
+  for (const narration::StoryStep& step : told.steps) {
+    story_entries.push_back({step.note, arrow_of(step.note, told.entries)});
+    story_entries.back().entry.fields = step.text();
   }
   std::set<NodeId> nodes;
   for (const trace::Entry& entry : told.entries) nodes.insert(entry.node);
   nodes.erase(NodeId{});
-  auto lanes = Lanes::begin(choice, TraceForm::story,
-                            Lanes::topology_of({nodes.begin(), nodes.end()}, beats), terminal);
+  auto lanes =
+      Lanes::begin(choice, TraceForm::story,
+                   Lanes::topology_of({nodes.begin(), nodes.end()}, story_entries), terminal);
   if (!lanes) return false;
   for (const trace::Entry& entry : told.entries) {
-    if (entry.number < beats.front().entry.number) lanes->pass(entry);
+    if (entry.number < story_entries.front().entry.number) lanes->pass(entry);
   }
-  for (std::size_t i = 0; i < beats.size(); ++i) {
+  for (std::size_t i = 0; i < story_entries.size(); ++i) {
     const std::string when = told.search != nullptr
                                  ? std::to_string(i + 1)
-                                 : fmt::format("{}ms", beats[i].entry.time / 1ms);
+                                 : fmt::format("{}ms", story_entries[i].entry.time / 1ms);
     const std::string_view mark = i == told.mistake ? ">" : " ";
-    lanes->print(beats[i], fmt::format("{}{:>{}}", terminal.styled(terminal::Style::bad, mark),
-                                       when, Lanes::when_width - 1));
+    lanes->print(story_entries[i],
+                 fmt::format("{}{:>{}}", terminal.styled(terminal::Style::bad, mark), when,
+                             Lanes::when_width - 1));
     if (i == told.mistake)
       lanes->print_more(terminal.styled(terminal::Style::bad, "The mistake: ") + told.wrong);
   }
@@ -110,7 +112,7 @@ void print_flaw_story(const problem::Problem& problem, const properties::Flaw& f
 }
 
 Json flaw_story_json(const narration::FlawStory& told) {
-  const auto step_json = [](const narration::Step& step) {
+  const auto step_json = [](const narration::StoryStep& step) {
     const trace::Entry& note = step.note;
     return Json{{"event", note.number},
                 {"time_ns", note.time.count()},

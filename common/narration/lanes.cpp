@@ -97,7 +97,7 @@ std::string lane_text(const trace::Entry& entry, const terminal::Terminal& termi
   std::string content = trace::content_of(entry);
   if (entry.kind == EventKind::fault) return terminal.styled(terminal::Style::fault, content);
   if (entry.kind == EventKind::note) return content;
-  const std::string from = terminal::in_own_colour(terminal, entry.peer, to_string(entry.peer));
+  const std::string from = terminal::in_own_color(terminal, entry.peer, to_string(entry.peer));
   if (entry.kind == EventKind::deliver) return fmt::format("from {}: {}", from, content);
   if (entry.kind == EventKind::lose) return fmt::format("lost from {}: {}", from, content);
   return fmt::format("{} {}", to_string(entry.kind), content);
@@ -126,7 +126,7 @@ std::optional<Arrow> Arrows::take(const Event& event) {
   return Arrow{arrival.mapped().from, event.node};
 }
 
-void Arrows::add_later(const Event& event, Beat& last) {
+void Arrows::add_later(const Event& event, StoryEntry& last) {
   const bool leaves_with_it = event.kind == EventKind::send && event.node == last.entry.node &&
                               event.time == last.entry.time;
   if (leaves_with_it && !last.arrow && mentions_node(last.entry.fields, event.peer)) {
@@ -163,9 +163,10 @@ std::optional<Lanes> Lanes::begin(LaneChoice choice, TraceForm form, std::vector
   return lanes;
 }
 
-std::vector<NodeId> Lanes::topology_of(std::vector<NodeId> nodes, std::span<const Beat> story) {
+std::vector<NodeId> Lanes::topology_of(std::vector<NodeId> nodes,
+                                       std::span<const StoryEntry> story) {
   std::set<NodeId> told;
-  for (const Beat& one : story) {
+  for (const StoryEntry& one : story) {
     told.insert(one.entry.node);
     if (one.arrow) told.insert({one.arrow->from, one.arrow->to});
     if (const auto struck = struck_by(one.entry)) told.insert(struck->node);
@@ -179,22 +180,22 @@ Lanes::Lanes(std::vector<NodeId> nodes, std::size_t lane_width, terminal::Termin
   std::sort(nodes_.begin(), nodes_.end());
   // The nodes that do the work first, their clients beside them.
   std::stable_partition(nodes_.begin(), nodes_.end(), is_under_test);
-  for (const NodeId node : nodes_) lives_[node] = Life::up;
+  for (const NodeId node : nodes_) statuses_[node] = NodeStatus::up;
 }
 
-void Lanes::print(const Beat& beat) {
-  print(beat, fmt::format("{:>{}}ms", beat.entry.time / 1ms, when_width - 2));
+void Lanes::print(const StoryEntry& story_entry) {
+  print(story_entry, fmt::format("{:>{}}ms", story_entry.entry.time / 1ms, when_width - 2));
 }
 
-void Lanes::print(const Beat& beat, std::string_view when) {
-  const trace::Entry& entry = beat.entry;
+void Lanes::print(const StoryEntry& story_entry, std::string_view when) {
+  const trace::Entry& entry = story_entry.entry;
   if (!has_row(entry.kind)) return;
   // Each screen has the names.
   if (terminal_->height() && rows_ + 2 >= *terminal_->height()) print_head("");
   pass(entry);
-  print_rows(
-      fmt::format("{} {} {} ", when, joined_cells(cells_of(beat)), name_column(entry, *terminal_)),
-      lane_text(entry, *terminal_));
+  print_rows(fmt::format("{} {} {} ", when, joined_cells(cells_of(story_entry)),
+                         name_column(entry, *terminal_)),
+             lane_text(entry, *terminal_));
 }
 
 void Lanes::print_gap(std::string_view text) {
@@ -204,9 +205,9 @@ void Lanes::print_gap(std::string_view text) {
 void Lanes::pass(const trace::Entry& entry) {
   const std::optional<Struck> struck = struck_by(entry);
   if (!struck) return;
-  lives_[struck->node] = struck->blow == Blow::crash   ? Life::down
-                         : struck->blow == Blow::pause ? Life::paused
-                                                       : Life::up;
+  statuses_[struck->node] = struck->blow == Blow::crash   ? NodeStatus::down
+                            : struck->blow == Blow::pause ? NodeStatus::paused
+                                                          : NodeStatus::up;
 }
 
 std::optional<std::size_t> Lanes::place_of(NodeId node) const {
@@ -220,26 +221,26 @@ std::vector<std::string> Lanes::bare_cells() const {
   const LaneSigns signs = lane_signs(*terminal_);
   std::vector<std::string> cells(nodes_.size() * lane_width_, " ");
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
-    const Life life = lives_.at(nodes_[i]);
-    if (life == Life::down) continue;
-    cells[i * lane_width_ + 1] =
-        terminal::in_own_colour(*terminal_, nodes_[i], life == Life::up ? signs.up : signs.paused);
+    const NodeStatus status = statuses_.at(nodes_[i]);
+    if (status == NodeStatus::down) continue;
+    cells[i * lane_width_ + 1] = terminal::in_own_color(
+        *terminal_, nodes_[i], status == NodeStatus::up ? signs.up : signs.paused);
   }
   return cells;
 }
 
-std::vector<std::string> Lanes::cells_of(const Beat& beat) const {
+std::vector<std::string> Lanes::cells_of(const StoryEntry& story_entry) const {
   const LaneSigns signs = lane_signs(*terminal_);
   std::vector<std::string> cells = bare_cells();
-  const std::optional<Struck> struck = struck_by(beat.entry);
-  const NodeId who = struck ? struck->node : beat.entry.node;
+  const std::optional<Struck> struck = struck_by(story_entry.entry);
+  const NodeId who = struck ? struck->node : story_entry.entry.node;
   const std::optional<std::size_t> place = place_of(who);
   if (place && struck && struck->blow == Blow::crash) {
     cells[*place] = terminal_->styled(terminal::Style::bad, signs.cross);
-  } else if (place && !(beat.arrow && beat.arrow->is_lost)) {
-    cells[*place] = terminal::in_own_colour(*terminal_, who, signs.mark);
+  } else if (place && !(story_entry.arrow && story_entry.arrow->is_lost)) {
+    cells[*place] = terminal::in_own_color(*terminal_, who, signs.mark);
   }
-  if (beat.arrow) draw(*beat.arrow, cells);
+  if (story_entry.arrow) draw(*story_entry.arrow, cells);
   return cells;
 }
 
@@ -249,22 +250,22 @@ void Lanes::draw(const Arrow& arrow, std::vector<std::string>& cells) const {
   const std::optional<std::size_t> to = place_of(arrow.to);
   if (!from || !to || from == to) return;
   const LaneSigns signs = lane_signs(*terminal_);
-  const auto coloured = [&](std::string_view sign) {
-    return terminal::in_own_colour(*terminal_, arrow.from, sign);
+  const auto colored = [&](std::string_view sign) {
+    return terminal::in_own_color(*terminal_, arrow.from, sign);
   };
   for (std::size_t i = std::min(*from, *to) + 1; i < std::max(*from, *to); ++i) {
-    cells[i] = coloured(signs.dash);
+    cells[i] = colored(signs.dash);
   }
-  if (cells[*from] != coloured(signs.mark)) cells[*from] = coloured(signs.origin);
+  if (cells[*from] != colored(signs.mark)) cells[*from] = colored(signs.origin);
   cells[*from < *to ? *to - 1 : *to + 1] =
-      coloured(arrow.is_lost ? signs.cross : (*from < *to ? signs.right : signs.left));
+      colored(arrow.is_lost ? signs.cross : (*from < *to ? signs.right : signs.left));
 }
 
 void Lanes::print_head(std::string_view legend) {
   std::string names(lanes_time_width + 1, ' ');
   for (const NodeId node : nodes_) {
     const std::string name = to_string(node);
-    names += terminal::in_own_colour(*terminal_, node, name);
+    names += terminal::in_own_color(*terminal_, node, name);
     if (node != nodes_.back()) names.append(lane_width_ - name.size(), ' ');
   }
   if (!legend.empty())

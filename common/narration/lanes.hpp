@@ -24,7 +24,7 @@ struct Arrow {
 };
 
 // What a story or a trace has a line for, with the message that belongs to it.
-struct Beat {
+struct StoryEntry {
   trace::Entry entry;
   std::optional<Arrow> arrow{};
 };
@@ -39,7 +39,7 @@ class Arrows {
   std::optional<Arrow> take(const Event& event);
 
   // A note without an arrow gets that of a message which leaves with it, for somebody it names.
-  static void add_later(const Event& event, Beat& last);
+  static void add_later(const Event& event, StoryEntry& last);
 
  private:
   struct Arrival {
@@ -57,13 +57,14 @@ class Lanes {
                                     terminal::Terminal& terminal);
 
   // Of these nodes the ones under test, and those of whom the story tells.
-  static std::vector<NodeId> topology_of(std::vector<NodeId> nodes, std::span<const Beat> story);
+  static std::vector<NodeId> topology_of(std::vector<NodeId> nodes,
+                                         std::span<const StoryEntry> story);
 
   // Nothing for a send, whose arrow is drawn when it arrives.
-  void print(const Beat& beat);
+  void print(const StoryEntry& story_entry);
   // With something else than its time in front, of `when_width` columns.
   static constexpr std::size_t when_width = 8;
-  void print(const Beat& beat, std::string_view when);
+  void print(const StoryEntry& story_entry, std::string_view when);
   // It goes on with the last row.
   void print_more(std::string_view text) { print_rows({}, text); }
 
@@ -72,13 +73,13 @@ class Lanes {
   void pass(const trace::Entry& entry);
 
  private:
-  enum class Life : std::uint8_t { up, paused, down };
+  enum class NodeStatus : std::uint8_t { up, paused, down };
 
   Lanes(std::vector<NodeId> nodes, std::size_t lane_width, terminal::Terminal& terminal);
 
   std::optional<std::size_t> place_of(NodeId node) const;
   std::vector<std::string> bare_cells() const;
-  std::vector<std::string> cells_of(const Beat& beat) const;
+  std::vector<std::string> cells_of(const StoryEntry& story_entry) const;
   void draw(const Arrow& arrow, std::vector<std::string>& cells) const;
   void print_head(std::string_view legend);
   void print_rows(std::string label, std::string_view text);
@@ -86,7 +87,7 @@ class Lanes {
   std::vector<NodeId> nodes_;
   std::size_t lane_width_;
   terminal::Terminal* terminal_;
-  std::map<NodeId, Life> lives_;
+  std::map<NodeId, NodeStatus> statuses_;
   std::size_t rows_ = 0;  // below the last head
 };
 

@@ -80,8 +80,7 @@ void print_properties_with(const properties::RunResult& result,
     names.push_back(fmt::format("{} {}", one.text.id, one.text.name));
   }
   if (names.empty()) return;
-  terminal.labelled(verdict_label(style, word, terminal),
-                    fmt::format("{}", fmt::join(names, ", ")));
+  terminal.labeled(verdict_label(style, word, terminal), fmt::format("{}", fmt::join(names, ", ")));
 }
 
 std::string script_words(const std::vector<std::string>& script) {
@@ -117,8 +116,8 @@ std::vector<std::string_view> options_of(std::string_view command) {
 void print_not_judged(const properties::RunResult& result, terminal::Terminal& terminal) {
   for (const properties::Verdict& one : result.verdicts) {
     if (one.outcome != properties::Verdict::Outcome::not_judged) continue;
-    terminal.labelled(verdict_label(terminal::Style::faint, "open", terminal),
-                      fmt::format("{} {}, not judged: {}", one.text.id, one.text.name, one.reason));
+    terminal.labeled(verdict_label(terminal::Style::faint, "open", terminal),
+                     fmt::format("{} {}, not judged: {}", one.text.id, one.text.name, one.reason));
   }
 }
 
@@ -175,16 +174,16 @@ trace::Detail detail_of(TraceForm form) {
 
 std::string name_column(const trace::Entry& entry, const terminal::Terminal& terminal) {
   if (entry.kind == EventKind::fault) return terminal.styled(terminal::Style::fault, "-- ");
-  return terminal::in_own_colour(terminal, entry.node, fmt::format("{:<3}", to_string(entry.node)));
+  return terminal::in_own_color(terminal, entry.node, fmt::format("{:<3}", to_string(entry.node)));
 }
 
-std::string with_node_colours(std::string columns, const terminal::Terminal& terminal) {
-  if (!terminal.colour()) return columns;
+std::string with_node_colors(std::string columns, const terminal::Terminal& terminal) {
+  if (!terminal.color()) return columns;
   std::string out;
   for (std::string_view rest = columns; !rest.empty();) {
     const std::string_view word = rest.substr(0, std::max<std::size_t>(rest.find(' '), 1));
     const std::optional<NodeId> node = parse_node_id(word);
-    out += node ? terminal::in_own_colour(terminal, *node, word) : std::string(word);
+    out += node ? terminal::in_own_color(terminal, *node, word) : std::string(word);
     rest.remove_prefix(word.size());
   }
   return out;
@@ -197,9 +196,9 @@ void print_trace(std::span<const trace::Entry> entries, trace::Detail detail,
     std::string line = trace::text_line(entry);
     if (entry.kind == EventKind::fault) {
       line = terminal.styled(terminal::Style::fault, line);
-    } else if (terminal.colour()) {
+    } else if (terminal.color()) {
       const std::size_t columns = trace::columns_of(entry).size();
-      line.replace(0, columns, with_node_colours(line.substr(0, columns), terminal));
+      line.replace(0, columns, with_node_colors(line.substr(0, columns), terminal));
     }
     terminal.line(line);
   }
@@ -208,8 +207,8 @@ void print_trace(std::span<const trace::Entry> entries, trace::Detail detail,
 void print_close_up(std::span<const trace::Entry> entries, terminal::Terminal& terminal) {
   for (const trace::Entry& entry : entries) {
     if (!trace::belongs_to(trace::Detail::messages, entry.kind)) continue;
-    terminal.labelled(with_node_colours(trace::columns_of(entry), terminal),
-                      trace::content_of(entry));
+    terminal.labeled(with_node_colors(trace::columns_of(entry), terminal),
+                     trace::content_of(entry));
   }
 }
 
@@ -241,9 +240,9 @@ void print_broken(const properties::Verdict& verdict, terminal::Terminal& termin
 
 void print_broken(const properties::Verdict& verdict, const std::string& where,
                   terminal::Terminal& terminal) {
-  terminal.labelled(verdict_label(terminal::Style::bad, "BROKEN", terminal),
-                    fmt::format("{} {}{}{}: {}", verdict.text.id, verdict.text.name,
-                                where.empty() ? "" : ", ", where, verdict.reason));
+  terminal.labeled(verdict_label(terminal::Style::bad, "BROKEN", terminal),
+                   fmt::format("{} {}{}{}: {}", verdict.text.id, verdict.text.name,
+                               where.empty() ? "" : ", ", where, verdict.reason));
   terminal.paragraph(
       fmt::format("The guarantee: {} ({})", verdict.text.sentence, verdict.text.source), 12);
 }
@@ -254,20 +253,20 @@ void print_failure(const properties::RunFailure& failure, terminal::Terminal& te
       failure.event == 0
           ? ""
           : fmt::format(", at {} (after event {})", milliseconds(failure.time), failure.event);
-  terminal.labelled(verdict_label(terminal::Style::bad, "FAILED", terminal),
-                    fmt::format("the program of {} {}{}", failure.node, failure.what, when));
+  terminal.labeled(verdict_label(terminal::Style::bad, "FAILED", terminal),
+                   fmt::format("the program of {} {}{}", failure.node, failure.what, when));
   if (!failure.given.empty()) {
     const bool is_long = failure.given.size() > given_max;
-    terminal.labelled("            it was given: ",
-                      spaced(failure.given.substr(0, given_max)) + (is_long ? "..." : ""));
+    terminal.labeled("            it was given: ",
+                     spaced(failure.given.substr(0, given_max)) + (is_long ? "..." : ""));
   }
   std::istringstream words(failure.last_words);
   for (std::string line; std::getline(words, line);) terminal.line("            | " + line);
 }
 
 void print_storm(terminal::Terminal& terminal) {
-  terminal.labelled(verdict_label(terminal::Style::bad, "STORM", terminal),
-                    "the run was ended: it would have gone on with ever more messages or timers");
+  terminal.labeled(verdict_label(terminal::Style::bad, "STORM", terminal),
+                   "the run was ended: it would have gone on with ever more messages or timers");
 }
 
 void print_verdicts(const properties::RunResult& result, terminal::Terminal& terminal) {

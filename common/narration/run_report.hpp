@@ -40,7 +40,7 @@ trace::Detail detail_of(TraceForm form);
 std::string name_column(const trace::Entry& entry, const terminal::Terminal& terminal);
 
 // The columns of a trace, with each name in its colour.
-std::string with_node_colours(std::string columns, const terminal::Terminal& terminal);
+std::string with_node_colors(std::string columns, const terminal::Terminal& terminal);
 
 // Every entry of that detail as one line of fixed columns.
 void print_trace(std::span<const trace::Entry> entries, trace::Detail detail,

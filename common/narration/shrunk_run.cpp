@@ -47,10 +47,10 @@ RunSize size_of(const fault_injection::RunInputs& inputs, const properties::RunR
 }
 
 // Runs a scenario as it is staged, and says whether it breaks the same.
-class Stage {
+class RunShrinker {
  public:
-  Stage(const problem::Problem& problem, const problem::ImplementationChoice& choice,
-        const FailingRun& failing_run)
+  RunShrinker(const problem::Problem& problem, const problem::ImplementationChoice& choice,
+              const FailingRun& failing_run)
       : problem_(problem), choice_(choice), failing_run_(failing_run) {}
 
   std::optional<ShrunkRun> shrunk() {
@@ -178,7 +178,7 @@ std::optional<ShrunkRun> shrunk_run(const problem::Problem& problem,
                                     const FailingRun& failing_run) {
   // A program that does not answer costs ten seconds in each run.
   if (failing_run.failure && failing_run.failure->out_of_time) return std::nullopt;
-  return Stage(problem, choice, failing_run).shrunk();
+  return RunShrinker(problem, choice, failing_run).shrunk();
 }
 
 // Clients, where those are not the nodes under test.

@@ -14,24 +14,24 @@
 namespace dsys::narration {
 
 // One of the events that a pattern means.
-struct Moment {
+struct EventSelector {
   std::vector<Pattern> events;
   std::size_t count = 1;  // from the first; 0: the last
 };
 
 // How a flaw is told.
-struct Plot {
+struct StorySpec {
   Statement head;
   const properties::Flaw* flaw = nullptr;
   std::string_view scenario{};  // empty: its search, or the scenario that first exposes it
   std::uint64_t seed = 1;
   std::string_view property{};  // empty: the first that it is said to break
-  std::optional<Moment> from{};
-  std::optional<Moment> until{};  // none: the event that breaks the property
-  std::vector<Pattern> shown{};   // empty: all that has a sentence
+  std::optional<EventSelector> from{};
+  std::optional<EventSelector> until{};  // none: the event that breaks the property
+  std::vector<Pattern> shown{};          // empty: all that has a sentence
   std::vector<Pattern> hidden{};
   std::vector<std::string_view> about{};  // words, of which each step must have one
-  Moment mistake{};
+  EventSelector mistake{};
   // Sentences, with the holes of an answer.
   std::string_view before{};
   std::string_view wrong{};
@@ -39,13 +39,13 @@ struct Plot {
   std::string_view reference{};
 };
 
-struct Book {
+struct StoriesFile {
   Phrases phrases;
-  std::vector<Plot> plots;
+  std::vector<StorySpec> specs;
   std::vector<simulator::Scenario> scenarios;
 };
 
 Phrases phrases_of(const problem::Problem& problem);
-Book book_of(const problem::Problem& problem);
+StoriesFile stories_of(const problem::Problem& problem);
 
 }  // namespace dsys::narration

@@ -17,21 +17,21 @@ namespace dsys::narration {
 namespace {
 
 struct StoryLine {
-  const Beat* beat = nullptr;
+  const StoryEntry* story_entry = nullptr;
   std::size_t repeats = 0;
   Time last_repeat{};
   std::size_t alike = 0;  // so many lines, from this one on, that tell nothing new
   Time last_alike{};
 };
 
-std::vector<StoryLine> lines_of_story(std::span<const Beat> story) {
+std::vector<StoryLine> lines_of_story(std::span<const StoryEntry> story) {
   std::vector<StoryLine> lines;
-  for (const Beat& beat : story) {
-    const trace::Entry& entry = beat.entry;
-    const bool repeats = !lines.empty() && lines.back().beat->entry.node == entry.node &&
-                         lines.back().beat->entry.fields == entry.fields;
+  for (const StoryEntry& story_entry : story) {
+    const trace::Entry& entry = story_entry.entry;
+    const bool repeats = !lines.empty() && lines.back().story_entry->entry.node == entry.node &&
+                         lines.back().story_entry->entry.fields == entry.fields;
     if (!repeats) {
-      lines.push_back({.beat = &beat});
+      lines.push_back({.story_entry = &story_entry});
       continue;
     }
     ++lines.back().repeats;
@@ -51,16 +51,16 @@ std::vector<StoryLine> folded(const std::vector<StoryLine>& lines) {
   const auto fold = [&] {
     if (alike.size() >= alike_min) {
       alike.front().alike = alike.size();
-      alike.front().last_alike = alike.back().beat->entry.time;
+      alike.front().last_alike = alike.back().story_entry->entry.time;
       alike.resize(1);
     }
     kept.insert(kept.end(), alike.begin(), alike.end());
     alike.clear();
   };
   for (const StoryLine& line : lines) {
-    std::string shape = line.beat->entry.fields;
+    std::string shape = line.story_entry->entry.fields;
     std::erase_if(shape, [](char letter) { return letter >= '0' && letter <= '9'; });
-    if (line.beat->entry.kind != EventKind::fault && ++told[shape] > told_enough) {
+    if (line.story_entry->entry.kind != EventKind::fault && ++told[shape] > told_enough) {
       alike.push_back(line);
       continue;
     }
@@ -78,19 +78,19 @@ void print_story_line(const StoryLine& line, std::optional<Lanes>& lanes,
         fmt::format("{} more like these, until {}ms", line.alike, line.last_alike / 1ms), lanes,
         terminal);
   }
-  Beat beat = *line.beat;
-  trace::Entry& entry = beat.entry;
+  StoryEntry story_entry = *line.story_entry;
+  trace::Entry& entry = story_entry.entry;
   if (line.repeats > 0) {
     const std::string times = line.repeats == 1
                                   ? std::string("again")
                                   : fmt::format("{} times more, the last", line.repeats);
     entry.fields += fmt::format(" ({} at {}ms)", times, line.last_repeat / 1ms);
   }
-  if (lanes) return lanes->print(beat);
-  terminal.labelled(fmt::format("{:>6}ms  {} ", entry.time / 1ms, name_column(entry, terminal)),
-                    terminal.styled(entry.kind == EventKind::fault ? terminal::Style::fault
-                                                                   : terminal::Style::plain,
-                                    entry.fields));
+  if (lanes) return lanes->print(story_entry);
+  terminal.labeled(fmt::format("{:>6}ms  {} ", entry.time / 1ms, name_column(entry, terminal)),
+                   terminal.styled(entry.kind == EventKind::fault ? terminal::Style::fault
+                                                                  : terminal::Style::plain,
+                                   entry.fields));
 }
 
 }  // namespace
@@ -101,8 +101,8 @@ void print_gap(std::string_view text, std::optional<Lanes>& lanes, terminal::Ter
   terminal.line(terminal.styled(terminal::Style::faint, "          " + gap));
 }
 
-void print_story(std::span<const Beat> story, std::size_t lines_max, std::optional<Lanes>& lanes,
-                 terminal::Terminal& terminal) {
+void print_story(std::span<const StoryEntry> story, std::size_t lines_max,
+                 std::optional<Lanes>& lanes, terminal::Terminal& terminal) {
   std::vector<StoryLine> lines = lines_of_story(story);
   if (lines.size() > lines_max) lines = folded(lines);
   const bool is_short = lines.size() <= lines_max;
@@ -110,7 +110,7 @@ void print_story(std::span<const Beat> story, std::size_t lines_max, std::option
   const std::size_t tail = is_short ? lines.size() : lines.size() - lines_max / 3;
   for (std::size_t i = 0; i < head; ++i) print_story_line(lines[i], lanes, terminal);
   if (is_short) return;
-  for (std::size_t i = head; lanes && i < tail; ++i) lanes->pass(lines[i].beat->entry);
+  for (std::size_t i = head; lanes && i < tail; ++i) lanes->pass(lines[i].story_entry->entry);
   print_gap(fmt::format("{} more lines; --trace messages prints everything", tail - head), lanes,
             terminal);
   for (std::size_t i = tail; i < lines.size(); ++i) print_story_line(lines[i], lanes, terminal);
@@ -118,7 +118,7 @@ void print_story(std::span<const Beat> story, std::size_t lines_max, std::option
 
 void print_story(std::span<const trace::Entry> entries, std::size_t lines_max,
                  terminal::Terminal& terminal) {
-  std::vector<Beat> story;
+  std::vector<StoryEntry> story;
   for (const trace::Entry& entry : entries) {
     if (trace::belongs_to(trace::Detail::story, entry.kind)) story.push_back({entry});
   }

@@ -13,8 +13,8 @@ namespace dsys::narration {
 
 // What a node says over and over is said once; a story of more lines than `lines_max` is shortened
 // in the middle. It stands beside the lanes, if there are any.
-void print_story(std::span<const Beat> story, std::size_t lines_max, std::optional<Lanes>& lanes,
-                 terminal::Terminal& terminal);
+void print_story(std::span<const StoryEntry> story, std::size_t lines_max,
+                 std::optional<Lanes>& lanes, terminal::Terminal& terminal);
 
 // Of the notes and faults among these entries, without lanes.
 void print_story(std::span<const trace::Entry> entries, std::size_t lines_max,

@@ -56,7 +56,7 @@ struct RunRequest {
   Observer* observer = nullptr;  // sees each event as it happens
 };
 
-struct Recording {
+struct RunOutput {
   properties::RunResult result;
   properties::Efficiency efficiency;
   std::string final_state;  // how it ended, in a few words; empty: the problem has none for that
@@ -159,7 +159,7 @@ struct Problem {
   std::vector<model_checker::Exploration> explorations{};
   Rubric rubric{};
 
-  Recording run(const RunRequest& request) const;
+  RunOutput run(const RunRequest& request) const;
   properties::RunResult run(const simulator::Scenario& scenario, const Implementation& nodes,
                             const std::vector<properties::Property>& judged,
                             const properties::RunOptions& options,

@@ -58,7 +58,7 @@ Implementation implementation_of(const Problem& problem, const RunRequest& reque
       problem, node_protocol::process_implementation(request.program, *problem.all_types));
 }
 
-Recording Problem::run(const RunRequest& request) const {
+RunOutput Problem::run(const RunRequest& request) const {
   const simulator::Scenario& scenario = scenario_named(*this, request.scenario);
   const Implementation implementation = implementation_of(*this, request);
   const auto judged = properties_named(properties, judged_by(*this, scenario, request));
@@ -73,15 +73,15 @@ Recording Problem::run(const RunRequest& request) const {
   if (final_state != nullptr) observers.push_back(final_state.get());
   const auto metrics = request.measures && make_metrics != nullptr ? make_metrics() : nullptr;
   if (metrics != nullptr) observers.push_back(metrics.get());
-  Recording recording;
+  RunOutput run_output;
   std::optional<ScopedCpuPin> core;
   if (request.program) core.emplace();
-  recording.result = run(scenario, implementation, judged, request.options, observers);
-  recording.efficiency = meter.measured();
-  if (final_state != nullptr) recording.final_state = final_state->text();
-  if (metrics != nullptr) recording.metrics = metrics->text();
-  recording.entries = recorder.take();
-  return recording;
+  run_output.result = run(scenario, implementation, judged, request.options, observers);
+  run_output.efficiency = meter.measured();
+  if (final_state != nullptr) run_output.final_state = final_state->text();
+  if (metrics != nullptr) run_output.metrics = metrics->text();
+  run_output.entries = recorder.take();
+  return run_output;
 }
 
 void Problem::serve(const properties::Flaw* flaw, std::istream& input, std::ostream& output) const {

@@ -49,7 +49,7 @@ Json field_json(const Language& language, const FieldType& field) {
   const bool blank = is_blank(*field.holds, default_value);
   return {{"wire", field.name},
           {"field", name},
-          {"Field", capitalised(name)},
+          {"Field", capitalized(name)},
           {"type", language.type_of(*field.holds)},
           {"standard", language.default_value_of(*field.holds, default_value)},
           {"told", told(*field.holds, default_value)},

@@ -50,7 +50,7 @@ std::string with_inside(std::string text, std::string_view mark, std::string_vie
   return at == std::string::npos ? text : text.replace(at, mark.size(), inside);
 }
 
-std::string capitalised(const std::string& word) {
+std::string capitalized(const std::string& word) {
   return word.empty() ? word : raised(word.substr(0, 1)) + word.substr(1);
 }
 
@@ -134,7 +134,7 @@ std::string Language::cased(const std::string& wire, std::string_view style) con
     if (is_first && style == "camelCase") {
       name += word;
     } else {
-      name += lists("initialisms", word) ? raised(word) : capitalised(word);
+      name += lists("initialisms", word) ? raised(word) : capitalized(word);
     }
   }
   return name;

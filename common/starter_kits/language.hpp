@@ -63,6 +63,6 @@ class Language {
 
 // With `inside` in place of the first `mark`, if there is one.
 std::string with_inside(std::string text, std::string_view mark, std::string_view inside);
-std::string capitalised(const std::string& word);
+std::string capitalized(const std::string& word);
 
 }  // namespace dsys::starter_kits

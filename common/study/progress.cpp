@@ -158,7 +158,7 @@ Stored progress_in(const std::string& text) {
 // needed: nothing will be written either.
 class Lock {
  public:
-  Lock(const std::string& path, const Complain& complain)
+  Lock(const std::string& path, const WarningHandler& complain)
       : file_(open((path + ".lock").c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)) {
     constexpr int tries_max = 200;  // of 10 ms: a change takes less than one
     for (int tries = 0; file_ >= 0 && flock(file_, LOCK_EX | LOCK_NB) != 0; ++tries) {
@@ -186,7 +186,7 @@ void make_private_folders(const files::path& folder) {
   for (const files::path& part : folder) (void)mkdir((so_far /= part).c_str(), S_IRWXU);
 }
 
-void set_aside(const std::string& path, const Complain& complain) {
+void set_aside(const std::string& path, const WarningHandler& complain) {
   std::error_code error;
   int number = 1;
   std::string aside;
@@ -200,7 +200,7 @@ void set_aside(const std::string& path, const Complain& complain) {
 }
 
 // Nothing if there is a file that may not be read: it must not be replaced by an empty one either.
-std::optional<Stored> read_locked(const std::string& path, const Complain& complain) {
+std::optional<Stored> read_locked(const std::string& path, const WarningHandler& complain) {
   const std::optional<std::string> text = read_text_file(path, progress_size_max);
   if (!text) {
     std::error_code ignored;
@@ -246,7 +246,7 @@ std::optional<std::string> progress_path() {
   return *folder + "/progress.json";
 }
 
-Progress read_progress(const std::string& path, const Complain& complain) {
+Progress read_progress(const std::string& path, const WarningHandler& complain) {
   std::error_code ignored;
   if (!files::exists(path, ignored)) return {};
   const Lock lock(path, complain);
@@ -254,7 +254,7 @@ Progress read_progress(const std::string& path, const Complain& complain) {
 }
 
 void change_progress(const std::string& path, const std::function<void(Progress&)>& change,
-                     const Complain& complain) {
+                     const WarningHandler& complain) {
   make_private_folders(files::path(path).parent_path());
   const Lock lock(path, complain);
   std::optional<Stored> stored = read_locked(path, complain);

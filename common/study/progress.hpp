@@ -73,13 +73,13 @@ Turn turn_of(const ProblemProgress& progress, unsigned question, std::int64_t da
 // What the file has; nothing yet if there is none. A file that cannot be understood is set aside
 // as progress.json.damaged-N; one that may not be read stays as it is. Both are told to `complain`
 // in one line.
-using Complain = std::function<void(const std::string& line)>;
-Progress read_progress(const std::string& path, const Complain& complain);
+using WarningHandler = std::function<void(const std::string& line)>;
+Progress read_progress(const std::string& path, const WarningHandler& complain);
 
 // Reads, changes and writes under a lock. What cannot be written is told in one line and lost, and
 // so is a change of a file that may not be read.
 void change_progress(const std::string& path, const std::function<void(Progress&)>& change,
-                     const Complain& complain);
+                     const WarningHandler& complain);
 
 // The better of two: by share, then by size.
 void keep_best(std::optional<Score>& best, const Score& score);

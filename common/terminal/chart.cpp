@@ -25,9 +25,9 @@ void Chart::mark(std::size_t column, double place, char letter) {
 
 void Chart::show(const std::function<std::string(double place)>& label, Terminal& terminal) const {
   for (std::size_t i = height; i-- > 0;) {
-    const bool is_labelled = i % 5 == 0;
+    const bool is_labeled = i % 5 == 0;
     terminal.line(fmt::format(
-        "{:>8} | {}", is_labelled ? label(static_cast<double>(i) / (height - 1)) : "", lines_[i]));
+        "{:>8} | {}", is_labeled ? label(static_cast<double>(i) / (height - 1)) : "", lines_[i]));
   }
   terminal.line(fmt::format("{:>8} + {}", "", std::string(lines_[0].size(), '-')));
   std::string below;

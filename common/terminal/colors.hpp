@@ -12,7 +12,7 @@ namespace dsys::terminal {
 
 // The text in the colour of the first, second, ... of several; the text alone where there is no
 // colour. After 24 they begin again.
-std::string in_own_colour(const Terminal& terminal, std::size_t place, std::string_view text);
-std::string in_own_colour(const Terminal& terminal, NodeId node, std::string_view text);
+std::string in_own_color(const Terminal& terminal, std::size_t place, std::string_view text);
+std::string in_own_color(const Terminal& terminal, NodeId node, std::string_view text);
 
 }  // namespace dsys::terminal

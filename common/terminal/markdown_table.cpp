@@ -82,7 +82,7 @@ std::string rule(const Grid& grid, const MarkdownOptions& options) {
 std::string aligned(const TextLine& line, std::size_t width, Alignment alignment) {
   const std::size_t space = width - std::min(width, line.columns);
   const std::size_t before = alignment == Alignment::left     ? 0
-                             : alignment == Alignment::centre ? space / 2
+                             : alignment == Alignment::center ? space / 2
                                                               : space;
   return std::string(before, ' ') + line.text + std::string(space - before, ' ');
 }
@@ -136,8 +136,8 @@ bool is_empty_column(const Block& table, std::size_t column) {
   });
 }
 
-void add_labelled(const Block& head, const Block& cell, std::size_t indent, std::size_t width,
-                  const MarkdownOptions& options, Lines& lines) {
+void add_labeled(const Block& head, const Block& cell, std::size_t indent, std::size_t width,
+                 const MarkdownOptions& options, Lines& lines) {
   std::vector<Span> text = head.text;
   if (!text.empty()) text.push_back({TextStyle::strong, ": "});
   text.insert(text.end(), cell.text.begin(), cell.text.end());
@@ -158,7 +158,7 @@ Lines stacked_lines(const Block& table, std::size_t width, const MarkdownOptions
     for (std::size_t i = 0; i < heads.size() && i < cells.size(); ++i) {
       // An empty cell says nothing, but a head is shown once at least.
       const bool is_shown = !cells[i].text.empty() || (k == 1 && is_empty_column(table, i));
-      if (is_shown) add_labelled(heads[i], cells[i], i == 0 ? 0 : 2, width, options, lines);
+      if (is_shown) add_labeled(heads[i], cells[i], i == 0 ? 0 : 2, width, options, lines);
     }
   }
   return lines;

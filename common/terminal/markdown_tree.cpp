@@ -44,7 +44,7 @@ Alignment alignment_of(cmark_node* cell) {
   DSYS_ASSERT(column < cmark_gfm_extensions_get_table_columns(table));
   const std::uint8_t letter = cmark_gfm_extensions_get_table_alignments(table)[column];
   if (letter == 'r') return Alignment::right;
-  return letter == 'c' ? Alignment::centre : Alignment::left;
+  return letter == 'c' ? Alignment::center : Alignment::left;
 }
 
 Block list_of(cmark_node* node) {

@@ -27,7 +27,7 @@ enum class BlockKind : std::uint8_t {
   rule
 };
 
-enum class Alignment : std::uint8_t { left, centre, right };
+enum class Alignment : std::uint8_t { left, center, right };
 
 // A '\n' in the text of a block is a hard line break.
 struct Block {

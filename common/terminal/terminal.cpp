@@ -104,7 +104,7 @@ Terminal::Terminal() {
     height_ = size.height;
   }
   is_file_ = !is_terminal && lseek(STDOUT_FILENO, 0, SEEK_CUR) >= 0;
-  colour_ = is_terminal && environment("NO_COLOR").empty() && environment("TERM") != "dumb";
+  color_ = is_terminal && environment("NO_COLOR").empty() && environment("TERM") != "dumb";
   unicode_ = is_terminal && is_utf8_locale();
 }
 
@@ -116,7 +116,7 @@ Terminal::Terminal(std::string_view option, const std::string& path) : file_(pat
 }
 
 std::string Terminal::styled(Style style, std::string_view text) const {
-  if (!colour_ || style == Style::plain || text.empty()) return std::string(text);
+  if (!color_ || style == Style::plain || text.empty()) return std::string(text);
   return fmt::format("{}{}\033[0m", escape_of(style), text);
 }
 
@@ -143,7 +143,7 @@ void Terminal::paragraph(std::string_view text, unsigned indent) {
   write_wrapped(std::string(indent, ' '), text, std::min(width_, readable));
 }
 
-void Terminal::labelled(std::string_view label, std::string_view text) {
+void Terminal::labeled(std::string_view label, std::string_view text) {
   write_wrapped(label, text, width_);
 }
 

@@ -27,7 +27,7 @@ class Terminal {
 
   unsigned width() const { return width_; }
   bool unicode() const { return unicode_; }
-  bool colour() const { return colour_; }
+  bool color() const { return color_; }
   // In lines, if a person looks at a screen.
   std::optional<unsigned> height() const { return height_; }
   // Whether nobody reads along: neither a screen nor a pipe, which may lead to one.
@@ -41,7 +41,7 @@ class Terminal {
   void part(std::string_view text);
   // Breaks the text at blanks to the width. The label stands before the first line as it is; later
   // lines are indented by as many columns as the label takes.
-  void labelled(std::string_view label, std::string_view text);
+  void labeled(std::string_view label, std::string_view text);
   void paragraph(std::string_view text, unsigned indent = 0);
 
   // Text without an end of line, seen at once: what is typed stands behind it.
@@ -57,7 +57,7 @@ class Terminal {
   void write_wrapped(std::string_view label, std::string_view text, unsigned width);
 
   bool is_file_ = true;
-  bool colour_ = false;
+  bool color_ = false;
   bool unicode_ = false;
   unsigned width_ = 80;
   std::optional<unsigned> height_{};

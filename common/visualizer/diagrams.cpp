@@ -46,36 +46,39 @@ Edge edge_of(std::string_view option, const std::string& word) {
 }
 
 // A time means its whole millisecond, as which it is shown.
-visualizer::Cut cut_of(const Pictures& pictures, const visualizer::Film& film) {
-  const Edge from = edge_of("--from", pictures.from);
-  const Edge to = edge_of("--to", pictures.to);
-  if (!film.has_clock && (from.time || to.time)) {
+visualizer::FrameRange cut_of(const DiagramOptions& diagrams,
+                              const visualizer::Recording& recording) {
+  const Edge from = edge_of("--from", diagrams.from);
+  const Edge to = edge_of("--to", diagrams.to);
+  if (!recording.has_clock && (from.time || to.time)) {
     throw UsageError(
         "--from and --to: this way through a search has no clock; name steps, such as 3");
   }
-  const std::vector<std::size_t> rows = visualizer::rows_of(film, pictures.detail);
-  visualizer::Cut cut{.first = film.frames.size(), .end = 0};
+  const std::vector<std::size_t> rows = visualizer::rows_of(recording, diagrams.detail);
+  visualizer::FrameRange cut{.first = recording.frames.size(), .end = 0};
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    const Time time = film.frames[rows[i]].entry.time;
+    const Time time = recording.frames[rows[i]].entry.time;
     const bool is_early = i + 1 < from.step || (from.time && time < *from.time);
     const bool is_late = (to.step != 0 && i >= to.step) || (to.time && time / 1ms > *to.time / 1ms);
     if (is_early || is_late) continue;
     cut = {.first = std::min(cut.first, rows[i]), .end = rows[i] + 1};
   }
   if (cut.end == 0 && !rows.empty()) {
-    const auto when = [&](std::size_t frame) { return when_text(film, film.frames[frame]); };
+    const auto when = [&](std::size_t frame) {
+      return when_text(recording, recording.frames[frame]);
+    };
     throw UsageError(fmt::format(
         "--from and --to: nothing lies between them; there are the steps 1 to {}{}", rows.size(),
-        film.has_clock ? fmt::format(", from {} to {}", when(rows.front()), when(rows.back()))
-                       : ""));
+        recording.has_clock ? fmt::format(", from {} to {}", when(rows.front()), when(rows.back()))
+                            : ""));
   }
-  return {.first = pictures.from.empty() ? 0 : cut.first,
-          .end = pictures.to.empty() ? SIZE_MAX : cut.end};
+  return {.first = diagrams.from.empty() ? 0 : cut.first,
+          .end = diagrams.to.empty() ? SIZE_MAX : cut.end};
 }
 
 }  // namespace
 
-void Pictures::settle(bool json, narration::TraceForm form) {
+void DiagramOptions::settle(bool json, narration::TraceForm form) {
   terminal::check_file_name("--html", html, "run.html");
   terminal::check_file_name("--svg", svg, "run.svg");
   is_beside_json = json || form == narration::TraceForm::json;
@@ -101,31 +104,31 @@ void Pictures::settle(bool json, narration::TraceForm form) {
   if (!svg.empty()) (void)terminal::Terminal("--svg", svg);
 }
 
-std::string_view Pictures::option() const {
+std::string_view DiagramOptions::option() const {
   if (are_printed()) return mermaid ? "mermaid" : "shiviz";
   return html.empty() ? "svg" : "html";
 }
 
-void Pictures::draw(const visualizer::Album& album, terminal::Terminal& terminal) const {
+void DiagramOptions::draw(const visualizer::Page& page, terminal::Terminal& terminal) const {
   if (!are_wanted()) return;
-  if (!html.empty()) terminal::write_report("--html", html, visualizer::html_of(album));
+  if (!html.empty()) terminal::write_report("--html", html, visualizer::html_of(page));
   // A file of an earlier day is not left to pass for today's.
-  const visualizer::Film nothing{
+  const visualizer::Recording nothing{
       .frames = {
-          {.entry = {.kind = EventKind::fault}, .sentence = album.if_empty, .is_told = true}}};
-  visualizer::Still still{.title = album.title, .film = &nothing, .detail = detail};
-  if (!album.sights.empty()) {
-    const visualizer::Sight& first = album.sights[0];
-    still.title = first.caption.empty() ? first.title : first.caption;
-    still.premise = first.premise;
-    still.film = &first.films.front();
-    still.cut = cut_of(*this, *still.film);
+          {.entry = {.kind = EventKind::fault}, .sentence = page.if_empty, .is_told = true}}};
+  visualizer::Diagram diagram{.title = page.title, .recording = &nothing, .detail = detail};
+  if (!page.views.empty()) {
+    const visualizer::RunView& first = page.views[0];
+    diagram.title = first.caption.empty() ? first.title : first.caption;
+    diagram.premise = first.premise;
+    diagram.recording = &first.recordings.front();
+    diagram.cut = cut_of(*this, *diagram.recording);
   }
-  if (!svg.empty()) terminal::write_report("--svg", svg, visualizer::svg_of(still));
-  if (mermaid) terminal.part(visualizer::mermaid_of(still) + '\n');
-  if (shiviz) terminal.part(visualizer::shiviz_of(still) + '\n');
+  if (!svg.empty()) terminal::write_report("--svg", svg, visualizer::svg_of(diagram));
+  if (mermaid) terminal.part(visualizer::mermaid_of(diagram) + '\n');
+  if (shiviz) terminal.part(visualizer::shiviz_of(diagram) + '\n');
   if (are_printed() || is_beside_json) return;
-  const std::size_t runs = album.sights.size();
+  const std::size_t runs = page.views.size();
   if (!html.empty()) {
     terminal.line(fmt::format("The page{}, for any browser: {}",
                               runs > 1 ? fmt::format(" of {} runs", runs) : "", printable(html)));
@@ -136,18 +139,19 @@ void Pictures::draw(const visualizer::Album& album, terminal::Terminal& terminal
   }
 }
 
-int Pictures::draw(const problem::Problem& problem, visualizer::Sight sight,
-                   terminal::Terminal& terminal) const {
-  visualizer::Album album{.title = fmt::format("dsys {}: {}", problem.name, sight.title)};
-  album.sights.push_back(std::move(sight));
-  draw(album, terminal);
-  const visualizer::Film& film = album.sights[0].films[0];
-  if (!are_printed() && !is_beside_json) terminal.paragraph(printable(film.point));
-  return film.is_broken ? exit_violation : exit_fine;
+int DiagramOptions::draw(const problem::Problem& problem, visualizer::RunView view,
+                         terminal::Terminal& terminal) const {
+  visualizer::Page page{.title = fmt::format("dsys {}: {}", problem.name, view.title)};
+  page.views.push_back(std::move(view));
+  draw(page, terminal);
+  const visualizer::Recording& recording = page.views[0].recordings[0];
+  if (!are_printed() && !is_beside_json) terminal.paragraph(printable(recording.point));
+  return recording.is_broken ? exit_violation : exit_fine;
 }
 
-Report::Report(const Pictures& pictures, terminal::Terminal& terminal) : terminal_(terminal) {
-  if (pictures.are_printed()) nowhere_.emplace(fmt::format("--{}", pictures.option()), "/dev/null");
+ReportOutput::ReportOutput(const DiagramOptions& diagrams, terminal::Terminal& terminal)
+    : terminal_(terminal) {
+  if (diagrams.are_printed()) nowhere_.emplace(fmt::format("--{}", diagrams.option()), "/dev/null");
 }
 
 std::string tab_name(const problem::ImplementationChoice& choice) {
@@ -155,10 +159,10 @@ std::string tab_name(const problem::ImplementationChoice& choice) {
   return choice.flaw != nullptr ? "the flaw" : choice.text();
 }
 
-visualizer::Sight sight_of_run(const problem::Problem& problem,
-                               const problem::ImplementationChoice& choice,
-                               const narration::RunSpec& options,
-                               const std::vector<std::string_view>& properties) {
+visualizer::RunView view_of_run(const problem::Problem& problem,
+                                const problem::ImplementationChoice& choice,
+                                const narration::RunSpec& options,
+                                const std::vector<std::string_view>& properties) {
   const simulator::Scenario& scenario = scenario_named(problem, options.scenario);
   problem::check_nodes(scenario, options.run.nodes);
   problem::RunRequest request{
@@ -169,13 +173,13 @@ visualizer::Sight sight_of_run(const problem::Problem& problem,
                                choice.text(),
                                scenario.look_for.empty() ? "" : " Watch: ", scenario.look_for),
           .command = "dsys " + narration::command_words(problem, options),
-          .films = visualizer::films_of_run(problem, request, tab_name(choice))};
+          .recordings = visualizer::recordings_of_run(problem, request, tab_name(choice))};
 }
 
-visualizer::Sight sight_of_path(const problem::Problem& problem,
-                                const problem::ImplementationChoice& choice,
-                                problem::ExploreRequest request,
-                                const std::vector<std::string>& steps) {
+visualizer::RunView view_of_path(const problem::Problem& problem,
+                                 const problem::ImplementationChoice& choice,
+                                 problem::ExploreRequest request,
+                                 const std::vector<std::string>& steps) {
   const model_checker::Exploration& exploration = *find_exploration(problem, request.exploration);
   choice.play_in(request);
   return {.title = fmt::format("{}: search {}", problem.title, exploration.name),
@@ -184,7 +188,7 @@ visualizer::Sight sight_of_path(const problem::Problem& problem,
                                choice.text(), exploration.title),
           .command = fmt::format("dsys {} check --explore {} --impl {}", problem.name,
                                  exploration.name, shell_quote(choice.word())),
-          .films = visualizer::films_of_path(problem, request, steps, tab_name(choice))};
+          .recordings = visualizer::recordings_of_path(problem, request, steps, tab_name(choice))};
 }
 
 }  // namespace dsys::visualizer

@@ -16,7 +16,7 @@
 namespace dsys::visualizer {
 
 // As they are asked for.
-struct Pictures {
+struct DiagramOptions {
   std::string html;  // files; empty: none
   std::string svg;
   bool mermaid = false;  // printed, in place of all else
@@ -35,17 +35,17 @@ struct Pictures {
   std::string_view option() const;  // one that was given, without its dashes
 
   // The page has all sights, the other forms the first run of the first.
-  void draw(const visualizer::Album& album, terminal::Terminal& terminal) const;
+  void draw(const visualizer::Page& page, terminal::Terminal& terminal) const;
 
   // The same of a verb's one sight. Gives the exit status of its run.
-  int draw(const problem::Problem& problem, visualizer::Sight sight,
+  int draw(const problem::Problem& problem, visualizer::RunView view,
            terminal::Terminal& terminal) const;
 };
 
 // Where a verb's own words go: nowhere, if a diagram is printed in their place.
-class Report {
+class ReportOutput {
  public:
-  Report(const Pictures& pictures, terminal::Terminal& terminal);
+  ReportOutput(const DiagramOptions& diagrams, terminal::Terminal& terminal);
   terminal::Terminal& terminal() { return nowhere_ ? *nowhere_ : terminal_; }
 
  private:
@@ -57,13 +57,13 @@ class Report {
 std::string tab_name(const problem::ImplementationChoice& choice);
 
 // Judged by these properties; none: by those of its scenario.
-visualizer::Sight sight_of_run(const problem::Problem& problem,
-                               const problem::ImplementationChoice& choice,
-                               const narration::RunSpec& options,
-                               const std::vector<std::string_view>& properties = {});
-visualizer::Sight sight_of_path(const problem::Problem& problem,
+visualizer::RunView view_of_run(const problem::Problem& problem,
                                 const problem::ImplementationChoice& choice,
-                                problem::ExploreRequest request,
-                                const std::vector<std::string>& steps);
+                                const narration::RunSpec& options,
+                                const std::vector<std::string_view>& properties = {});
+visualizer::RunView view_of_path(const problem::Problem& problem,
+                                 const problem::ImplementationChoice& choice,
+                                 problem::ExploreRequest request,
+                                 const std::vector<std::string>& steps);
 
 }  // namespace dsys::visualizer

@@ -11,22 +11,22 @@
 namespace dsys::visualizer {
 
 // What page.js shows. `game` is a JSON object for play.js, or null.
-Json album_json(const Album& album, const Json& game = Json());
+Json page_json(const Page& page, const Json& game = Json());
 
 // One file that needs nothing else.
-std::string html_of(const Album& album, const Json& game = Json());
+std::string html_of(const Page& page, const Json& game = Json());
 
 // The part of a film that is drawn.
-struct Still {
+struct Diagram {
   std::string_view title;
   std::string_view premise{};
-  const Film* film = nullptr;
+  const Recording* recording = nullptr;
   trace::Detail detail = trace::Detail::story;
-  Cut cut{};
+  FrameRange cut{};
 };
 
-std::string svg_of(const Still& still);
-std::string mermaid_of(const Still& still);  // a sequence diagram
-std::string shiviz_of(const Still& still);   // a log with vector clocks, behind its pattern
+std::string svg_of(const Diagram& diagram);
+std::string mermaid_of(const Diagram& diagram);  // a sequence diagram
+std::string shiviz_of(const Diagram& diagram);   // a log with vector clocks, behind its pattern
 
 }  // namespace dsys::visualizer

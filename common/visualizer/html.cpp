@@ -51,7 +51,7 @@ Json arrow_json(const Arrow& arrow) {
   };
   return Json::raw(fmt::format("[{},{},{},{},{:.9g},{:.9g},{},{:.9g}]", arrow.sending, arrow.end,
                                arrow.from, arrow.to, truncated(arrow.top), truncated(arrow.bottom),
-                               static_cast<int>(arrow.fate), arrow.named_at.value_or(-1)));
+                               static_cast<int>(arrow.outcome), arrow.named_at.value_or(-1)));
 }
 
 Json band_json(const Band& band) {
@@ -70,12 +70,12 @@ Json layout_json(const Layout& layout) {
           {"bands", Json::array_of(layout.bands, band_json)}};
 }
 
-Json frames_json(const Film& film, Texts& texts) {
-  return Json::array_of(film.frames, [&](const Frame& one) {
+Json frames_json(const Recording& recording, Texts& texts) {
+  return Json::array_of(recording.frames, [&](const Frame& one) {
     const trace::Entry& entry = one.entry;
     const auto name = [](NodeId node) { return node == NodeId{} ? "" : to_string(node); };
     const std::array parts{texts(std::string(to_string(entry.kind))),
-                           texts(when_text(film, one)),
+                           texts(when_text(recording, one)),
                            texts(name(entry.node)),
                            texts(name(entry.peer)),
                            texts(entry.type),
@@ -94,30 +94,30 @@ Json remark_json(const Remark& remark) {
           {"text", remark.text}};
 }
 
-Json film_json(const Film& film) {
+Json recording_json(const Recording& recording) {
   Texts texts;
-  Json frames = frames_json(film, texts);
-  Json changes = Json::array_of(film.changes, [&](const Change& one) {
+  Json frames = frames_json(recording, texts);
+  Json changes = Json::array_of(recording.changes, [&](const Change& one) {
     return number_row(std::array{one.frame, texts(one.name), texts(one.text)});
   });
-  return {{"name", film.name},
-          {"point", film.point},
-          {"broken", film.is_broken},
-          {"focus", film.focus},
-          {"remarks", Json::array_of(film.remarks, remark_json)},
+  return {{"name", recording.name},
+          {"point", recording.point},
+          {"broken", recording.is_broken},
+          {"focus", recording.focus},
+          {"remarks", Json::array_of(recording.remarks, remark_json)},
           {"texts", texts.json()},
           {"frames", std::move(frames)},
           {"changes", std::move(changes)},
-          {"layouts", Json{{"story", layout_json(layout_of(film, trace::Detail::story))},
-                           {"messages", layout_json(layout_of(film, trace::Detail::messages))},
-                           {"all", layout_json(layout_of(film, trace::Detail::all))}}}};
+          {"layouts", Json{{"story", layout_json(layout_of(recording, trace::Detail::story))},
+                           {"messages", layout_json(layout_of(recording, trace::Detail::messages))},
+                           {"all", layout_json(layout_of(recording, trace::Detail::all))}}}};
 }
 
-Json sight_json(const Sight& sight) {
-  return {{"title", sight.title},
-          {"about", sight.about},
-          {"command", sight.command},
-          {"films", Json::array_of(sight.films, film_json)}};
+Json view_json(const RunView& view) {
+  return {{"title", view.title},
+          {"about", view.about},
+          {"command", view.command},
+          {"films", Json::array_of(view.recordings, recording_json)}};
 }
 
 // Only a < could end the script in which it stands, and JSON has that only within texts.
@@ -135,23 +135,23 @@ std::string within_script(std::string_view json) {
 
 }  // namespace
 
-Json album_json(const Album& album, const Json& game) {
-  return {{"title", album.title},
-          {"if_empty", album.if_empty},
-          {"sights", Json::array_of(album.sights, sight_json)},
+Json page_json(const Page& page, const Json& game) {
+  return {{"title", page.title},
+          {"if_empty", page.if_empty},
+          {"sights", Json::array_of(page.views, view_json)},
           {"game", game}};
 }
 
 // A {{NAME}} in page.html is the album, or the file of that name.
-std::string html_of(const Album& album, const Json& game) {
+std::string html_of(const Page& page, const Json& game) {
   std::string out;
   std::string_view rest = text_of(embedded_files, "page.html");
   for (auto open = rest.find("{{"); open != std::string_view::npos; open = rest.find("{{")) {
     const std::size_t close = rest.find("}}", open);
     const std::string_view name = rest.substr(open + 2, close - open - 2);
     out += rest.substr(0, open);
-    out += name == "album"   ? within_script(album_json(album, game).dump())
-           : name == "title" ? xml_text(album.title)
+    out += name == "album"   ? within_script(page_json(page, game).dump())
+           : name == "title" ? xml_text(page.title)
                              : std::string(text_of(embedded_files, name));
     rest.remove_prefix(close + 2);
   }

@@ -7,7 +7,7 @@
 namespace dsys::visualizer {
 namespace {
 
-constexpr std::size_t neighbours = 40;  // in the order of the arrows; those beyond lie elsewhere
+constexpr std::size_t neighbors = 40;  // in the order of the arrows; those beyond lie elsewhere
 
 Spot between(const Stroke& stroke, double share) {
   return {stroke.from.x + share * (stroke.to.x - stroke.from.x),
@@ -39,11 +39,11 @@ Labels::Labels(std::vector<Stroke> arrows, double left, double right)
 
 double Labels::cost_of(const Stroke& label, std::size_t arrow) const {
   double cost = 5 * (std::max(0.0, left_ - label.from.x) + std::max(0.0, label.to.x - right_));
-  const std::size_t end = std::min(arrows_.size(), arrow + neighbours);
-  for (std::size_t i = arrow - std::min(arrow, neighbours); i < end; ++i) {
+  const std::size_t end = std::min(arrows_.size(), arrow + neighbors);
+  for (std::size_t i = arrow - std::min(arrow, neighbors); i < end; ++i) {
     if (i != arrow) cost += crowding(label, arrows_[i], 9);
   }
-  for (std::size_t i = placed_.size() - std::min(placed_.size(), neighbours); i < placed_.size();
+  for (std::size_t i = placed_.size() - std::min(placed_.size(), neighbors); i < placed_.size();
        ++i) {
     cost += 4 * crowding(label, placed_[i], 13);
   }

@@ -40,8 +40,9 @@ std::vector<int> sides_in(std::string_view sentence, const Layout& layout) {
 
 class Placing {
  public:
-  Placing(const Film& film, trace::Detail detail, Cut cut) : frames_(film.frames), cut_(cut) {
-    layout_.rows = rows_of(film, detail, cut);
+  Placing(const Recording& recording, trace::Detail detail, FrameRange cut)
+      : frames_(recording.frames), cut_(cut) {
+    layout_.rows = rows_of(recording, detail, cut);
     for (std::size_t row = 0; row < layout_.rows.size(); ++row) {
       rows_of_turn_[frames_[layout_.rows[row]].turn].push_back(row);
     }
@@ -83,16 +84,16 @@ class Placing {
   }
 
   // A message is drawn if a row is of the handler that sent it, or of the one that it came to.
-  void add_arrow(std::size_t sending, std::size_t end, Arrow::Fate fate) {
-    const auto arrival = fate == Arrow::Fate::is_in_flight ? std::nullopt : row_near(end);
+  void add_arrow(std::size_t sending, std::size_t end, Arrow::Outcome outcome) {
+    const auto arrival = outcome == Arrow::Outcome::is_in_flight ? std::nullopt : row_near(end);
     if (!arrival && !row_near(sending)) return;
     const double top = height_of(sending);
-    const double bottom = fate == Arrow::Fate::is_in_flight ? top + 0.45 : height_of(end);
+    const double bottom = outcome == Arrow::Outcome::is_in_flight ? top + 0.45 : height_of(end);
     layout_.arrows.push_back({.sending = sending,
                               .end = end,
                               .top = top,
                               .bottom = std::max(top, bottom),
-                              .fate = fate,
+                              .outcome = outcome,
                               .named_at = arrival           ? arrival
                                           : is_row(sending) ? std::optional(top)
                                                             : std::nullopt});
@@ -105,11 +106,11 @@ class Placing {
       if (!sending) continue;
       has_ended[*sending] = true;
       const bool is_lost = frames_[i].entry.kind == EventKind::lose;
-      add_arrow(*sending, i, is_lost ? Arrow::Fate::is_lost : Arrow::Fate::arrives);
+      add_arrow(*sending, i, is_lost ? Arrow::Outcome::is_lost : Arrow::Outcome::arrives);
     }
     for (std::size_t i = 0; i < frames_.size(); ++i) {
       if (frames_[i].entry.kind != EventKind::send || has_ended[i]) continue;
-      add_arrow(i, i, Arrow::Fate::is_in_flight);
+      add_arrow(i, i, Arrow::Outcome::is_in_flight);
     }
   }
 
@@ -192,7 +193,7 @@ class Placing {
   }
 
   const std::vector<Frame>& frames_;
-  Cut cut_;
+  FrameRange cut_;
   Layout layout_{};
   std::map<std::size_t, std::vector<std::size_t>> rows_of_turn_;
   std::map<NodeId, Band> open_;
@@ -206,21 +207,21 @@ std::optional<std::size_t> Layout::lane_of(NodeId node) const {
   return static_cast<std::size_t>(found - lanes.begin());
 }
 
-std::vector<std::size_t> rows_of(const Film& film, trace::Detail detail, Cut cut) {
+std::vector<std::size_t> rows_of(const Recording& recording, trace::Detail detail, FrameRange cut) {
   std::vector<std::size_t> rows;
-  for (std::size_t i = cut.first; i < std::min(cut.end, film.frames.size()); ++i) {
-    if (has_row(film.frames[i], detail)) rows.push_back(i);
+  for (std::size_t i = cut.first; i < std::min(cut.end, recording.frames.size()); ++i) {
+    if (has_row(recording.frames[i], detail)) rows.push_back(i);
   }
   return rows;
 }
 
-Layout layout_of(const Film& film, trace::Detail detail, Cut cut) {
-  return Placing(film, detail, cut).take();
+Layout layout_of(const Recording& recording, trace::Detail detail, FrameRange cut) {
+  return Placing(recording, detail, cut).take();
 }
 
-std::string when_text(const Film& film, const Frame& frame) {
+std::string when_text(const Recording& recording, const Frame& frame) {
   const auto count = frame.entry.time / 1ms;
-  if (film.has_clock) return fmt::format("{}ms", count);
+  if (recording.has_clock) return fmt::format("{}ms", count);
   return count == 0 ? "" : std::to_string(count);
 }
 

@@ -13,7 +13,7 @@
 namespace dsys::visualizer {
 
 struct Arrow {
-  enum class Fate : std::uint8_t { arrives, is_lost, is_in_flight };
+  enum class Outcome : std::uint8_t { arrives, is_lost, is_in_flight };
 
   std::size_t sending = 0;  // frames
   std::size_t end = 0;      // the sending again while it is under way
@@ -21,7 +21,7 @@ struct Arrow {
   std::size_t to = 0;
   double top = 0;
   double bottom = 0;
-  Fate fate{};
+  Outcome outcome{};
   std::optional<double> named_at{};  // the row that tells of it: its top or its bottom
 };
 
@@ -46,15 +46,16 @@ struct Layout {
 };
 
 // The frames from `first` up to, and without, `end`.
-struct Cut {
+struct FrameRange {
   std::size_t first = 0;
   std::size_t end = SIZE_MAX;
 };
 
-std::vector<std::size_t> rows_of(const Film& film, trace::Detail detail, Cut cut = {});
-Layout layout_of(const Film& film, trace::Detail detail, Cut cut = {});
+std::vector<std::size_t> rows_of(const Recording& recording, trace::Detail detail,
+                                 FrameRange cut = {});
+Layout layout_of(const Recording& recording, trace::Detail detail, FrameRange cut = {});
 
 // "524ms"; in a search the step, and nothing in its opening.
-std::string when_text(const Film& film, const Frame& frame);
+std::string when_text(const Recording& recording, const Frame& frame);
 
 }  // namespace dsys::visualizer

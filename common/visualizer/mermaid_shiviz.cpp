@@ -50,11 +50,11 @@ std::string mermaid_text(std::string_view text, std::size_t columns = 44) {
   return out.empty() ? "#32;" : out;
 }
 
-std::string mermaid_arrow(const Film& film, const Arrow& arrow) {
-  const trace::Entry& sent = film.frames[arrow.sending].entry;
-  const std::string_view line = arrow.fate == Arrow::Fate::arrives   ? "->>"
-                                : arrow.fate == Arrow::Fate::is_lost ? "--x"
-                                                                     : "--)";
+std::string mermaid_arrow(const Recording& recording, const Arrow& arrow) {
+  const trace::Entry& sent = recording.frames[arrow.sending].entry;
+  const std::string_view line = arrow.outcome == Arrow::Outcome::arrives   ? "->>"
+                                : arrow.outcome == Arrow::Outcome::is_lost ? "--x"
+                                                                           : "--)";
   return fmt::format("  {}{}{}: {}\n", sent.node, line, sent.peer, mermaid_text(sent.type));
 }
 
@@ -63,14 +63,14 @@ std::string all_lanes(const Layout& layout) {
   return fmt::format("{},{}", layout.lanes.front(), layout.lanes.back());
 }
 
-std::string mermaid_row(const Film& film, const Layout& layout, std::size_t place) {
-  const Frame& frame = film.frames[place];
+std::string mermaid_row(const Recording& recording, const Layout& layout, std::size_t place) {
+  const Frame& frame = recording.frames[place];
   const std::string all = all_lanes(layout);
   const bool has_lane = layout.lane_of(frame.entry.node).has_value();
   std::string out =
       fmt::format("  Note over {}: {}\n", has_lane ? to_string(frame.entry.node) : all,
                   mermaid_text(frame.sentence));
-  for (const Remark& one : film.remarks) {
+  for (const Remark& one : recording.remarks) {
     if (one.frame != place) continue;
     const std::string note = fmt::format("  Note over {}: {}\n", all, mermaid_text(one.text, 70));
     out += one.tone == Tone::plain ? note : "  rect rgba(220, 40, 50, 0.2)\n  " + note + "  end\n";
@@ -82,24 +82,25 @@ using VectorClock = std::map<std::string, std::uint64_t>;
 
 }  // namespace
 
-std::string mermaid_of(const Still& still) {
-  const Film& film = *still.film;
-  Layout layout = layout_of(film, still.detail, still.cut);
+std::string mermaid_of(const Diagram& diagram) {
+  const Recording& recording = *diagram.recording;
+  Layout layout = layout_of(recording, diagram.detail, diagram.cut);
   if (layout.lanes.empty()) layout.lanes.push_back(node_id('n', 1));  // a note needs somebody
   std::string out = "sequenceDiagram\n";
   for (const NodeId lane : layout.lanes) out += fmt::format("  participant {}\n", lane);
-  if (!still.premise.empty()) {
-    out += fmt::format("  Note over {}: {}\n", all_lanes(layout), mermaid_text(still.premise, 70));
+  if (!diagram.premise.empty()) {
+    out +=
+        fmt::format("  Note over {}: {}\n", all_lanes(layout), mermaid_text(diagram.premise, 70));
   }
   // A message stands before the row that tells of it; else behind the row that has sent it.
   std::vector<std::string> before(layout.rows.size());
   std::vector<std::string> behind(layout.rows.size());
   for (const Arrow& one : layout.arrows) {
     const auto row = static_cast<std::size_t>(one.named_at.value_or(one.top));
-    (one.named_at ? before : behind)[row] += mermaid_arrow(film, one);
+    (one.named_at ? before : behind)[row] += mermaid_arrow(recording, one);
   }
   for (std::size_t row = 0; row < layout.rows.size(); ++row) {
-    out += before[row] + mermaid_row(film, layout, layout.rows[row]) + behind[row];
+    out += before[row] + mermaid_row(recording, layout, layout.rows[row]) + behind[row];
   }
   out.pop_back();
   return out;
@@ -107,14 +108,14 @@ std::string mermaid_of(const Still& still) {
 
 // Each event but the setting of timers. The first line is the pattern of a record, the second that
 // of what parts executions: there is one.
-std::string shiviz_of(const Still& still) {
-  const Film& film = *still.film;
+std::string shiviz_of(const Diagram& diagram) {
+  const Recording& recording = *diagram.recording;
   std::string out = R"((?<host>\S+) (?<clock>{.*})\n(?<event>.*))"
                     "\n";
   std::map<std::string, VectorClock> clocks;
   std::map<std::size_t, VectorClock> sent;
-  for (const std::size_t place : rows_of(film, trace::Detail::all, still.cut)) {
-    const Frame& frame = film.frames[place];
+  for (const std::size_t place : rows_of(recording, trace::Detail::all, diagram.cut)) {
+    const Frame& frame = recording.frames[place];
     const EventKind kind = frame.entry.kind;
     if (kind == EventKind::set_timer || kind == EventKind::cancel_timer) continue;
     const bool is_of_world = kind == EventKind::fault || kind == EventKind::lose;
@@ -129,8 +130,8 @@ std::string shiviz_of(const Still& still) {
     if (kind == EventKind::send) sent[place] = clock;
     std::string text = kind == EventKind::lose ? to_string(frame.entry.node) + " " : "";
     text += frame.sentence;
-    for (const Remark& one : film.remarks) text += one.frame == place ? ". " + one.text : "";
-    out += fmt::format("\n{} {}\n[{}] {}", host, Json(clock).dump(), when_text(film, frame),
+    for (const Remark& one : recording.remarks) text += one.frame == place ? ". " + one.text : "";
+    out += fmt::format("\n{} {}\n[{}] {}", host, Json(clock).dump(), when_text(recording, frame),
                        printable_line(text, sentence_size_max));
   }
   return out;

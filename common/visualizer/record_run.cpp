@@ -44,14 +44,14 @@ std::set<std::string> stems_in(const std::string& sentence) {
 }
 
 // "leads term 4" adds nothing to "becomes leader of term 4 with the votes of n2, n3".
-bool is_new_output(const Film& film, std::size_t place) {
+bool is_new_output(const Recording& recording, std::size_t place) {
   constexpr std::size_t reach = 8;
-  const Frame& output = film.frames[place];
+  const Frame& output = recording.frames[place];
   if (output.entry.kind != EventKind::emit) return false;
   const std::set<std::string> own = stems_in(output.sentence);
-  const std::size_t end = std::min(place + reach, film.frames.size());
+  const std::size_t end = std::min(place + reach, recording.frames.size());
   for (std::size_t i = place - std::min(place, reach); i < end && !own.empty(); ++i) {
-    const Frame& one = film.frames[i];
+    const Frame& one = recording.frames[i];
     if (one.entry.kind != EventKind::note || one.turn != output.turn || !one.is_told) continue;
     const std::set<std::string> said = stems_in(one.sentence);
     if (std::includes(said.begin(), said.end(), own.begin(), own.end())) return false;
@@ -62,23 +62,24 @@ bool is_new_output(const Film& film, std::size_t place) {
 // --- What breaks ---
 
 // A last frame for what no event shows.
-std::size_t add_ending(Film& film, Time time, std::string sentence) {
-  const std::size_t place = film.frames.size();
-  film.frames.push_back({.entry = {.number = place + 1, .time = time, .kind = EventKind::fault},
-                         .sentence = std::move(sentence),
-                         .turn = place,
-                         .is_told = true});
+std::size_t add_ending(Recording& recording, Time time, std::string sentence) {
+  const std::size_t place = recording.frames.size();
+  recording.frames.push_back(
+      {.entry = {.number = place + 1, .time = time, .kind = EventKind::fault},
+       .sentence = std::move(sentence),
+       .turn = place,
+       .is_told = true});
   return place;
 }
 
 // What could have caused the frame: all before it at its node, and so on through the messages that
 // came there. Faults always count. The story gets the last messages and outputs among them.
-void mark_causes(Film& film, std::size_t last, NodeId node) {
+void mark_causes(Recording& recording, std::size_t last, NodeId node) {
   constexpr std::size_t close_up_max = 8;
   std::size_t close_up = 0;
   std::map<NodeId, std::size_t> until{{node, last}};
-  for (std::size_t i = film.frames.size(); i-- > 0;) {
-    Frame& frame = film.frames[i];
+  for (std::size_t i = recording.frames.size(); i-- > 0;) {
+    Frame& frame = recording.frames[i];
     const trace::Entry& entry = frame.entry;
     const auto known = until.find(entry.node);
     const bool is_cause = known != until.end() && i <= known->second;
@@ -88,69 +89,71 @@ void mark_causes(Film& film, std::size_t last, NodeId node) {
       until[entry.peer] = std::max(until[entry.peer], *frame.sending);
     }
     if (close_up == close_up_max) continue;
-    if (entry.kind != EventKind::deliver && !is_new_output(film, i)) continue;
+    if (entry.kind != EventKind::deliver && !is_new_output(recording, i)) continue;
     frame.is_told = true;
     ++close_up;
   }
 }
 
-void mark_break(Film& film, std::size_t frame, std::string text) {
-  film.frames[frame].is_told = true;
-  if (!std::exchange(film.is_broken, true)) {
-    film.focus = frame;
-    film.point = text;
+void mark_break(Recording& recording, std::size_t frame, std::string text) {
+  recording.frames[frame].is_told = true;
+  if (!std::exchange(recording.is_broken, true)) {
+    recording.focus = frame;
+    recording.point = text;
   }
-  film.remarks.push_back({frame, Tone::broken, std::move(text)});
+  recording.remarks.push_back({frame, Tone::broken, std::move(text)});
 }
 
-void mark_verdict(Film& film, const properties::Verdict& verdict, Time end) {
-  const bool has_frame = verdict.event != 0 && verdict.event <= film.frames.size();
+void mark_verdict(Recording& recording, const properties::Verdict& verdict, Time end) {
+  const bool has_frame = verdict.event != 0 && verdict.event <= recording.frames.size();
   const std::size_t frame =
       has_frame ? verdict.event - 1
-                : add_ending(film, end, verdict.event == 0 ? "the run ends" : "later");
-  if (has_frame && !film.is_broken) mark_causes(film, frame, film.frames[frame].entry.node);
+                : add_ending(recording, end, verdict.event == 0 ? "the run ends" : "later");
+  if (has_frame && !recording.is_broken)
+    mark_causes(recording, frame, recording.frames[frame].entry.node);
   mark_break(
-      film, frame,
+      recording, frame,
       fmt::format("{} {} is broken: {}", verdict.text.id, verdict.text.name, verdict.reason));
 }
 
-void mark_failure(Film& film, const properties::RunFailure& failure) {
-  const Time time = film.frames.empty() ? Time{} : film.frames.back().entry.time;
-  const std::size_t frame = add_ending(film, time, fmt::format("{} cannot go on", failure.node));
-  if (!film.is_broken) mark_causes(film, frame, failure.node);
-  mark_break(film, frame, fmt::format("{} {}", failure.node, failure.what));
-  film.failure = failure;
+void mark_failure(Recording& recording, const properties::RunFailure& failure) {
+  const Time time = recording.frames.empty() ? Time{} : recording.frames.back().entry.time;
+  const std::size_t frame =
+      add_ending(recording, time, fmt::format("{} cannot go on", failure.node));
+  if (!recording.is_broken) mark_causes(recording, frame, failure.node);
+  mark_break(recording, frame, fmt::format("{} {}", failure.node, failure.what));
+  recording.failure = failure;
   std::string words = printable(failure.last_words);
   words.erase(words.find_last_not_of('\n') + 1);
-  if (!words.empty()) film.remarks.push_back({frame, Tone::plain, "Its last words: " + words});
+  if (!words.empty()) recording.remarks.push_back({frame, Tone::plain, "Its last words: " + words});
 }
 
-void mark_result(Film& film, properties::RunResult result) {
+void mark_result(Recording& recording, properties::RunResult result) {
   // 0, the end of the run, comes last.
   std::stable_sort(
       result.verdicts.begin(), result.verdicts.end(),
       [](const auto& one, const auto& other) { return one.event - 1 < other.event - 1; });
   for (const properties::Verdict& one : result.verdicts) {
-    if (one.is_broken()) mark_verdict(film, one, result.run_end.time);
+    if (one.is_broken()) mark_verdict(recording, one, result.run_end.time);
   }
-  if (result.failure) mark_failure(film, *result.failure);
+  if (result.failure) mark_failure(recording, *result.failure);
   if (result.run_end.exhausted) {
-    mark_break(film, add_ending(film, result.run_end.time, "the run is ended"),
+    mark_break(recording, add_ending(recording, result.run_end.time, "the run is ended"),
                "It would have gone on with ever more events.");
   }
-  if (!film.is_broken) film.point = "No guarantee is broken.";
+  if (!recording.is_broken) recording.point = "No guarantee is broken.";
 }
 
 // --- Runs ---
 
 // A program need not say anything: then its outputs are the story, or else all that comes to it.
-void tell_of_silent_nodes(Film& film) {
+void tell_of_silent_nodes(Recording& recording) {
   for (const EventKind kind : {EventKind::emit, EventKind::deliver, EventKind::start}) {
     const bool is_silent =
-        std::none_of(film.frames.begin(), film.frames.end(),
+        std::none_of(recording.frames.begin(), recording.frames.end(),
                      [](const auto& one) { return one.is_told && is_under_test(one.entry.node); });
     if (!is_silent) return;
-    for (Frame& one : film.frames) {
+    for (Frame& one : recording.frames) {
       if (one.entry.kind == kind && is_under_test(one.entry.node)) one.is_told = true;
     }
   }
@@ -158,41 +161,42 @@ void tell_of_silent_nodes(Film& film) {
 
 class Watching final : public Observer {
  public:
-  Watching(Camera& camera, narration::Watch& watch) : camera_(camera), watch_(watch) {}
+  Watching(RunRecorder& recorder, narration::Watch& watch) : recorder_(recorder), watch_(watch) {}
   void observe(const Event& event) override {
-    camera_.observe(event);
-    camera_.tell_last(watch_.see(event).has_value());
+    recorder_.observe(event);
+    recorder_.tell_last(watch_.see(event).has_value());
   }
 
  private:
-  Camera& camera_;
+  RunRecorder& recorder_;
   narration::Watch& watch_;
 };
 
-Film film_of_run(const problem::Problem& problem, simulator::Scenario scenario,
-                 problem::RunRequest request, std::string_view name) {
-  Camera camera(narration::phrases_of(problem));
+Recording recording_of_run(const problem::Problem& problem, simulator::Scenario scenario,
+                           problem::RunRequest request, std::string_view name) {
+  RunRecorder recorder(narration::phrases_of(problem));
   narration::Watch watch(problem, scenario);
-  Watching watching(camera, watch);
-  scenario.topology = camera.watching(std::move(scenario.topology));
+  Watching watching(recorder, watch);
+  scenario.topology = recorder.watching(std::move(scenario.topology));
   request.scenario = scenario.name;
   request.observer = &watching;
   problem::Problem watched = problem;
   watched.scenarios = {std::move(scenario)};
   properties::RunResult result = watched.run(request).result;
-  Film film = camera.take();
-  film.name = name;
-  tell_of_silent_nodes(film);
-  mark_result(film, std::move(result));
-  if (film.frames.empty()) add_ending(film, {}, "nobody takes part");
+  Recording recording = recorder.take();
+  recording.name = name;
+  tell_of_silent_nodes(recording);
+  mark_result(recording, std::move(result));
+  if (recording.frames.empty()) add_ending(recording, {}, "nobody takes part");
   // A scenario's answer is of the run as it is written.
   const properties::RunOptions& run = request.options;
   const bool is_as_written = !run.script && run.faults.empty() && run.absent.empty();
-  if (is_as_written && request.properties.empty() && !run.stop_when_broken && !film.is_broken) {
-    film.point = watch.answer(request) + " " + film.point;
-    film.point.erase(0, film.point.find_first_not_of(' '));
+  if (is_as_written && request.properties.empty() && !run.stop_when_broken &&
+      !recording.is_broken) {
+    recording.point = watch.answer(request) + " " + recording.point;
+    recording.point.erase(0, recording.point.find_first_not_of(' '));
   }
-  return film;
+  return recording;
 }
 
 problem::RunRequest by_reference(problem::RunRequest request) {
@@ -202,7 +206,7 @@ problem::RunRequest by_reference(problem::RunRequest request) {
 }
 
 // The reference's film opens where it first differs.
-void mark_parting(const Film& other, Film& reference) {
+void mark_divergence(const Recording& other, Recording& reference) {
   const auto [own, theirs] = std::mismatch(
       reference.frames.begin(), reference.frames.end(), other.frames.begin(), other.frames.end(),
       [](const Frame& left, const Frame& right) { return left.entry == right.entry; });
@@ -215,66 +219,68 @@ void mark_parting(const Film& other, Film& reference) {
 
 // --- Ways ---
 
-problem::Problem watched_by(Camera& camera, problem::Problem problem) {
+problem::Problem watched_by(RunRecorder& recorder, problem::Problem problem) {
   for (model_checker::Exploration& one : problem.explorations) {
-    one.topology = camera.watching(std::move(one.topology));
+    one.topology = recorder.watching(std::move(one.topology));
   }
   return problem;
 }
 
-Film film_of_path(const problem::Problem& problem, const problem::ExploreRequest& request,
-                  const std::vector<std::string>& steps, const std::string& name) {
+Recording recording_of_path(const problem::Problem& problem, const problem::ExploreRequest& request,
+                            const std::vector<std::string>& steps, const std::string& name) {
   try {
-    FilmedGame filmed(problem, request);
+    RecordedGame recorded(problem, request);
     problem::Moves schedule;
-    for (const std::string& step : steps) (void)filmed.game().extend(schedule, step);
-    Film film = filmed.film_of(schedule, name);
-    if (schedule.size() < steps.size() && !film.is_broken) {
-      film.point += fmt::format(" Of the {} moves, it can take {}.", steps.size(), schedule.size());
+    for (const std::string& step : steps) (void)recorded.game().extend(schedule, step);
+    Recording recording = recorded.recording_of(schedule, name);
+    if (schedule.size() < steps.size() && !recording.is_broken) {
+      recording.point +=
+          fmt::format(" Of the {} moves, it can take {}.", steps.size(), schedule.size());
     }
-    return film;
+    return recording;
   } catch (const NodeFailure& error) {
-    Film film{.name = name, .has_clock = false};
-    mark_failure(film, properties::failure_of(error));
-    return film;
+    Recording recording{.name = name, .has_clock = false};
+    mark_failure(recording, properties::failure_of(error));
+    return recording;
   }
 }
 
 // --- Flaws ---
 
-void tell_nothing(Film& film) {
-  for (Frame& one : film.frames) one.is_told = one.matters = false;
+void tell_nothing(Recording& recording) {
+  for (Frame& one : recording.frames) one.is_told = one.matters = false;
 }
 
 // What called its handler matters too.
-void tell(Film& film, std::size_t place) {
-  Frame& frame = film.frames[place];
-  frame.is_told = frame.matters = film.frames[frame.turn].matters = true;
+void tell(Recording& recording, std::size_t place) {
+  Frame& frame = recording.frames[place];
+  frame.is_told = frame.matters = recording.frames[frame.turn].matters = true;
 }
 
-void tell_flaw(const narration::FlawStory& told, Film& film) {
-  tell_nothing(film);
-  for (const Remark& one : film.remarks) tell(film, one.frame);
-  for (const narration::Step& step : told.steps) {
-    if (step.note.number > film.frames.size()) return;
-    Frame& frame = film.frames[step.note.number - 1];
-    tell(film, step.note.number - 1);
+void tell_flaw(const narration::FlawStory& told, Recording& recording) {
+  tell_nothing(recording);
+  for (const Remark& one : recording.remarks) tell(recording, one.frame);
+  for (const narration::StoryStep& step : told.steps) {
+    if (step.note.number > recording.frames.size()) return;
+    Frame& frame = recording.frames[step.note.number - 1];
+    tell(recording, step.note.number - 1);
     if (!step.is_bare) frame.sentence = step.text();
     if (&step != &told.steps[told.mistake]) continue;
-    film.focus = step.note.number - 1;
-    film.remarks.insert(film.remarks.begin(),
-                        {film.focus, Tone::mistake, "The mistake: " + told.wrong});
+    recording.focus = step.note.number - 1;
+    recording.remarks.insert(recording.remarks.begin(),
+                             {recording.focus, Tone::mistake, "The mistake: " + told.wrong});
   }
-  if (!told.after.empty()) film.point += ". " + told.after;
+  if (!told.after.empty()) recording.point += ". " + told.after;
 }
 
 // The steps of the flaw's story that the reference takes too, and from the mistake on what only it
 // says.
-void tell_reference(const narration::FlawStory& told, const Film& flawed, Film& film) {
+void tell_reference(const narration::FlawStory& told, const Recording& flawed,
+                    Recording& recording) {
   constexpr std::size_t own_words_max = 6;
   std::multiset<std::pair<NodeId, std::string>> steps;
   std::set<NodeId> nodes;
-  for (const narration::Step& one : told.steps) {
+  for (const narration::StoryStep& one : told.steps) {
     if (one.note.number > flawed.frames.size()) break;
     nodes.insert(one.note.node);
     steps.emplace(one.note.node,
@@ -285,7 +291,7 @@ void tell_reference(const narration::FlawStory& told, const Film& flawed, Film& 
     said.emplace(one.entry.time, one.entry.node, one.entry.fields);
   const Time mistake = told.steps[told.mistake].note.time;
   std::size_t own_words = 0;
-  for (Frame& one : film.frames) {
+  for (Frame& one : recording.frames) {
     const trace::Entry& entry = one.entry;
     const bool is_own = one.is_told && entry.time >= mistake && nodes.contains(entry.node) &&
                         !said.contains({entry.time, entry.node, entry.fields});
@@ -294,88 +300,94 @@ void tell_reference(const narration::FlawStory& told, const Film& flawed, Film& 
     if (is_shared) steps.erase(step);
     one.is_told = one.matters = is_shared || (is_own && ++own_words <= own_words_max);
   }
-  for (const Remark& one : film.remarks) tell(film, one.frame);
-  film.point = "The reference " + told.reference;
+  for (const Remark& one : recording.remarks) tell(recording, one.frame);
+  recording.point = "The reference " + told.reference;
 }
 
 }  // namespace
 
-FilmedGame::FilmedGame(const problem::Problem& problem, const problem::ExploreRequest& request)
-    : camera_(narration::phrases_of(problem)), game_(watched_by(camera_, problem), request) {}
+RecordedGame::RecordedGame(const problem::Problem& problem, const problem::ExploreRequest& request)
+    : recorder_(narration::phrases_of(problem)), game_(watched_by(recorder_, problem), request) {}
 
-Film FilmedGame::film_of(const problem::Moves& schedule, const std::string& name) {
-  const problem::Path path = game_.told(schedule, &camera_);
-  Film film = camera_.take();
-  film.name = name;
-  film.has_clock = false;
+Recording RecordedGame::recording_of(const problem::Moves& schedule, const std::string& name) {
+  const problem::Path path = game_.told(schedule, &recorder_);
+  Recording recording = recorder_.take();
+  recording.name = name;
+  recording.has_clock = false;
   const auto is_told = [](const Frame& one) { return one.is_told; };
   const bool is_prefix_told =
-      std::any_of(film.frames.begin(), film.frames.end(),
+      std::any_of(recording.frames.begin(), recording.frames.end(),
                   [](const Frame& one) { return one.is_told && one.entry.time == 0ms; });
-  for (std::size_t i = 0; i < film.frames.size(); ++i) {
-    Frame& one = film.frames[i];
+  for (std::size_t i = 0; i < recording.frames.size(); ++i) {
+    Frame& one = recording.frames[i];
     if (one.entry.time == 0ms && is_prefix_told) continue;
     const EventKind kind = one.entry.kind;
     const bool is_step =
         kind == EventKind::deliver || kind == EventKind::timer || kind == EventKind::lose;
-    if (is_step || is_new_output(film, i)) one.is_told = true;
+    if (is_step || is_new_output(recording, i)) one.is_told = true;
   }
-  if (std::none_of(film.frames.begin(), film.frames.end(), is_told)) tell_of_silent_nodes(film);
-  film.focus = film.frames.empty() ? 0 : film.frames.size() - 1;
+  if (std::none_of(recording.frames.begin(), recording.frames.end(), is_told))
+    tell_of_silent_nodes(recording);
+  recording.focus = recording.frames.empty() ? 0 : recording.frames.size() - 1;
   properties::RunResult result{.failure = path.failure};
   if (path.broken) result.verdicts.push_back(*path.broken);
-  mark_result(film, std::move(result));
-  if (!film.is_broken) film.point = "What the nodes have shown so far breaks no guarantee.";
-  return film;
+  mark_result(recording, std::move(result));
+  if (!recording.is_broken)
+    recording.point = "What the nodes have shown so far breaks no guarantee.";
+  return recording;
 }
 
-std::vector<Film> films_of_run(const problem::Problem& problem, const problem::RunRequest& request,
-                               const std::string& name) {
+std::vector<Recording> recordings_of_run(const problem::Problem& problem,
+                                         const problem::RunRequest& request,
+                                         const std::string& name) {
   const simulator::Scenario& scenario = scenario_named(problem, request.scenario);
-  std::vector<Film> films{film_of_run(problem, scenario, request, name)};
-  if (!request.variant && !request.program) return films;
-  films.push_back(film_of_run(problem, scenario, by_reference(request), reference_name));
-  if (!request.program) mark_parting(films[0], films[1]);  // a program draws its own chance
-  return films;
+  std::vector<Recording> recordings{recording_of_run(problem, scenario, request, name)};
+  if (!request.variant && !request.program) return recordings;
+  recordings.push_back(recording_of_run(problem, scenario, by_reference(request), reference_name));
+  if (!request.program)
+    mark_divergence(recordings[0], recordings[1]);  // a program draws its own chance
+  return recordings;
 }
 
-std::vector<Film> films_of_path(const problem::Problem& problem,
-                                const problem::ExploreRequest& request,
-                                const std::vector<std::string>& steps, const std::string& name) {
-  std::vector<Film> films{film_of_path(problem, request, steps, name)};
-  if (!request.variant && !request.program) return films;
-  films.push_back(film_of_path(problem,
-                               {.exploration = request.exploration, .prefix = request.prefix},
-                               steps, std::string(reference_name)));
-  if (!request.program) mark_parting(films[0], films[1]);
-  return films;
+std::vector<Recording> recordings_of_path(const problem::Problem& problem,
+                                          const problem::ExploreRequest& request,
+                                          const std::vector<std::string>& steps,
+                                          const std::string& name) {
+  std::vector<Recording> recordings{recording_of_path(problem, request, steps, name)};
+  if (!request.variant && !request.program) return recordings;
+  recordings.push_back(
+      recording_of_path(problem, {.exploration = request.exploration, .prefix = request.prefix},
+                        steps, std::string(reference_name)));
+  if (!request.program) mark_divergence(recordings[0], recordings[1]);
+  return recordings;
 }
 
-Sight sight_of_flaw(const problem::Problem& problem, const properties::Flaw& flaw,
-                    const narration::FlawStory& told) {
+RunView view_of_flaw(const problem::Problem& problem, const properties::Flaw& flaw,
+                     const narration::FlawStory& told) {
   const std::string id(flaw.id);
-  Sight sight{.title = id,
-              .caption = fmt::format(
-                  "The flaw: {}",
-                  flaw.story.substr(0, std::min(flaw.story.find(". "), flaw.story.size()) + 1)),
-              .premise = told.before,
-              .about = fmt::format("The flaw: {}{}{}", flaw.story, told.before.empty() ? "" : " ",
-                                   told.before),
-              .command = fmt::format("dsys {} break {}", problem.name, flaw.name())};
+  RunView view{.title = id,
+               .caption = fmt::format(
+                   "The flaw: {}",
+                   flaw.story.substr(0, std::min(flaw.story.find(". "), flaw.story.size()) + 1)),
+               .premise = told.before,
+               .about = fmt::format("The flaw: {}{}{}", flaw.story, told.before.empty() ? "" : " ",
+                                    told.before),
+               .command = fmt::format("dsys {} break {}", problem.name, flaw.name())};
   if (told.search != nullptr) {
-    sight.films =
-        films_of_path(problem, {.exploration = std::string(told.search->name), .variant = id},
-                      told.explored.path.steps, "the flaw");
+    view.recordings =
+        recordings_of_path(problem, {.exploration = std::string(told.search->name), .variant = id},
+                           told.explored.path.steps, "the flaw");
   } else {
     const problem::RunRequest request{
         .variant = id, .properties = {told.verdict.text.id}, .options = {.seed = told.seed}};
-    sight.films = {film_of_run(problem, *told.scenario, request, "the flaw"),
-                   film_of_run(problem, *told.scenario, by_reference(request), reference_name)};
-    mark_parting(sight.films[0], sight.films[1]);
+    view.recordings = {
+        recording_of_run(problem, *told.scenario, request, "the flaw"),
+        recording_of_run(problem, *told.scenario, by_reference(request), reference_name)};
+    mark_divergence(view.recordings[0], view.recordings[1]);
   }
-  tell_reference(told, sight.films[0], sight.films[1]);
-  tell_flaw(told, sight.films[0]);
-  return sight;
+  tell_reference(told, view.recordings[0], view.recordings[1]);
+  tell_flaw(told, view.recordings[0]);
+  return view;
 }
 
 }  // namespace dsys::visualizer

@@ -14,30 +14,32 @@ namespace dsys::visualizer {
 
 // The run that is asked for, by `name`; and the reference's under the same schedule, unless that is
 // it.
-std::vector<Film> films_of_run(const problem::Problem& problem, const problem::RunRequest& request,
-                               const std::string& name);
+std::vector<Recording> recordings_of_run(const problem::Problem& problem,
+                                         const problem::RunRequest& request,
+                                         const std::string& name);
 
 // The same of a way through a search; the reference leaves out the steps that it cannot take.
-std::vector<Film> films_of_path(const problem::Problem& problem,
-                                const problem::ExploreRequest& request,
-                                const std::vector<std::string>& steps, const std::string& name);
+std::vector<Recording> recordings_of_path(const problem::Problem& problem,
+                                          const problem::ExploreRequest& request,
+                                          const std::vector<std::string>& steps,
+                                          const std::string& name);
 
 // A flaw as its story tells it, with its mistake marked.
-Sight sight_of_flaw(const problem::Problem& problem, const properties::Flaw& flaw,
-                    const narration::FlawStory& told);
+RunView view_of_flaw(const problem::Problem& problem, const properties::Flaw& flaw,
+                     const narration::FlawStory& told);
 
 // A game before a camera.
-class FilmedGame {
+class RecordedGame {
  public:
   // Throws what a Game throws.
-  FilmedGame(const problem::Problem& problem, const problem::ExploreRequest& request);
+  RecordedGame(const problem::Problem& problem, const problem::ExploreRequest& request);
 
   problem::Game& game() { return game_; }
-  const narration::Phrases& phrases() const { return camera_.phrases(); }
-  Film film_of(const problem::Moves& schedule, const std::string& name);
+  const narration::Phrases& phrases() const { return recorder_.phrases(); }
+  Recording recording_of(const problem::Moves& schedule, const std::string& name);
 
  private:
-  Camera camera_;
+  RunRecorder recorder_;
   problem::Game game_;
 };
 

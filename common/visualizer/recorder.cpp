@@ -11,30 +11,30 @@ namespace {
 
 class WatchedNode final : public Node {
  public:
-  WatchedNode(std::unique_ptr<Node> node, Camera& camera)
-      : node_(std::move(node)), camera_(camera) {}
+  WatchedNode(std::unique_ptr<Node> node, RunRecorder& recorder)
+      : node_(std::move(node)), recorder_(recorder) {}
 
   void on_start(AnyContext& context, std::span<const SharedValue> disk) override {
     node_->on_start(context, disk);
-    camera_.inspect(context.self(), *node_);
+    recorder_.inspect(context.self(), *node_);
   }
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override {
     node_->on_message(context, from, message);
-    camera_.inspect(context.self(), *node_);
+    recorder_.inspect(context.self(), *node_);
   }
   void on_timer(AnyContext& context, const SharedValue& timer) override {
     node_->on_timer(context, timer);
-    camera_.inspect(context.self(), *node_);
+    recorder_.inspect(context.self(), *node_);
   }
   std::unique_ptr<Node> clone() const override {
     auto node = node_->clone();
-    return node == nullptr ? nullptr : std::make_unique<WatchedNode>(std::move(node), camera_);
+    return node == nullptr ? nullptr : std::make_unique<WatchedNode>(std::move(node), recorder_);
   }
   void encode_to(std::string& out) const override { node_->encode_to(out); }
 
  private:
   std::unique_ptr<Node> node_;
-  Camera& camera_;
+  RunRecorder& recorder_;
 };
 
 bool calls_handler(EventKind kind) {
@@ -79,7 +79,7 @@ std::string sentence_of(const narration::Phrases& phrases, const trace::Entry& e
   }
 }
 
-simulator::MakeTopology Camera::watching(simulator::MakeTopology topology) {
+simulator::MakeTopology RunRecorder::watching(simulator::MakeTopology topology) {
   return
       [this, topology = std::move(topology)](const Implementation& implementation, unsigned nodes) {
         simulator::Topology all = topology(implementation, nodes);
@@ -93,8 +93,8 @@ simulator::MakeTopology Camera::watching(simulator::MakeTopology topology) {
       };
 }
 
-void Camera::inspect(NodeId id, const Node& node) {
-  NodeSlot& slot = reel_.slots[id];
+void RunRecorder::inspect(NodeId id, const Node& node) {
+  NodeSlot& slot = buffer_.slots[id];
   if (!std::exchange(slot.is_awaited, false)) return;
   std::vector<Inspected> fields;
   node.inspect(fields);
@@ -102,39 +102,40 @@ void Camera::inspect(NodeId id, const Node& node) {
     const auto [known, is_new] = slot.fields.emplace(one.name, one.text);
     if (!is_new && known->second == one.text) continue;
     known->second = one.text;
-    reel_.film.changes.push_back({slot.turn, std::move(one.name), std::move(one.text)});
+    buffer_.recording.changes.push_back({slot.turn, std::move(one.name), std::move(one.text)});
   }
 }
 
-void Camera::observe(const Event& event) {
-  std::vector<Frame>& frames = reel_.film.frames;
-  reel_.is_cut = frames.size() == frames_max;
-  if (reel_.is_cut) return;
+void RunRecorder::observe(const Event& event) {
+  std::vector<Frame>& frames = buffer_.recording.frames;
+  buffer_.is_cut = frames.size() == frames_max;
+  if (buffer_.is_cut) return;
   Frame frame{.entry = trace::entry_of(event),
               .turn = frames.size(),
               .is_told = trace::belongs_to(trace::Detail::story, event.kind)};
   frame.sentence = sentence_of(phrases_, frame.entry);
   if (calls_handler(event.kind)) {
-    NodeSlot& slot = reel_.slots[event.node];
+    NodeSlot& slot = buffer_.slots[event.node];
     slot.turn = frames.size();
     slot.is_awaited = true;
   }
-  if (is_effect(event.kind)) frame.turn = reel_.slots[event.node].turn;
+  if (is_effect(event.kind)) frame.turn = buffer_.slots[event.node].turn;
   if (event.message != nullptr) follow_message(frame);
   frames.push_back(std::move(frame));
 }
 
-void Camera::tell_last(bool is_told) {
-  if (!reel_.is_cut) reel_.film.frames.back().is_told = is_told;
+void RunRecorder::tell_last(bool is_told) {
+  if (!buffer_.is_cut) buffer_.recording.frames.back().is_told = is_told;
 }
 
-void Camera::follow_message(Frame& frame) {
+void RunRecorder::follow_message(Frame& frame) {
   const trace::Entry& entry = frame.entry;
-  const std::size_t place = reel_.film.frames.size();
+  const std::size_t place = buffer_.recording.frames.size();
   if (entry.kind == EventKind::send) {
-    return reel_.mail[{entry.node, entry.peer, entry.type + entry.json}].in_flight.push_back(place);
+    return buffer_.mail[{entry.node, entry.peer, entry.type + entry.json}].in_flight.push_back(
+        place);
   }
-  Mail& mail = reel_.mail[{entry.peer, entry.node, entry.type + entry.json}];
+  Mail& mail = buffer_.mail[{entry.peer, entry.node, entry.type + entry.json}];
   if (mail.in_flight.empty()) {
     frame.sending = mail.last;
   } else if (entry.kind == EventKind::lose && mail.in_flight.back() + 2 >= place) {
@@ -146,15 +147,15 @@ void Camera::follow_message(Frame& frame) {
   }
 }
 
-Film Camera::take() {
-  Reel reel = std::exchange(reel_, {});
-  if (reel.is_cut) {
-    reel.film.frames.back().is_told = true;
-    reel.film.remarks.push_back(
+Recording RunRecorder::take() {
+  Buffer buffer = std::exchange(buffer_, {});
+  if (buffer.is_cut) {
+    buffer.recording.frames.back().is_told = true;
+    buffer.recording.remarks.push_back(
         {frames_max - 1, Tone::plain,
          fmt::format("The run goes on; only its first {} events are drawn.", frames_max)});
   }
-  return std::move(reel.film);
+  return std::move(buffer.recording);
 }
 
 }  // namespace dsys::visualizer

@@ -18,9 +18,9 @@ namespace dsys::visualizer {
 // What comes later is not recorded: a browser could not hold it.
 constexpr std::size_t frames_max = 200'000;
 
-class Camera final : public Observer {
+class RunRecorder final : public Observer {
  public:
-  explicit Camera(narration::Phrases phrases) : phrases_(std::move(phrases)) {}
+  explicit RunRecorder(narration::Phrases phrases) : phrases_(std::move(phrases)) {}
 
   // The same nodes, each inspected after each handler. They must not outlive the camera.
   simulator::MakeTopology watching(simulator::MakeTopology topology);
@@ -30,7 +30,7 @@ class Camera final : public Observer {
   void tell_last(bool is_told);  // whether the story has the event that was just observed
 
   // The camera is then ready for another run.
-  Film take();
+  Recording take();
 
   const narration::Phrases& phrases() const { return phrases_; }
 
@@ -45,8 +45,8 @@ class Camera final : public Observer {
     bool is_awaited = false;  // a search also calls handlers for ways that it does not tell
     std::map<std::string, std::string> fields;
   };
-  struct Reel {
-    Film film;
+  struct Buffer {
+    Recording recording;
     std::map<NodeId, NodeSlot> slots;
     std::map<std::tuple<NodeId, NodeId, std::string>, Mail> mail;
     bool is_cut = false;
@@ -55,7 +55,7 @@ class Camera final : public Observer {
   void follow_message(Frame& frame);
 
   narration::Phrases phrases_;
-  Reel reel_{};
+  Buffer buffer_{};
 };
 
 // Without its node: "gets the vote of n2".

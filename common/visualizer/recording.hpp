@@ -39,7 +39,7 @@ struct Remark {
   std::string text;
 };
 
-struct Film {
+struct Recording {
   std::string name;       // of who plays: "the reference"
   bool has_clock = true;  // else the time of a frame is its step, in ms
   std::vector<Frame> frames{};
@@ -52,19 +52,19 @@ struct Film {
 };
 
 // One thing to look at: a run, and the reference's beside it unless it is that.
-struct Sight {
+struct RunView {
   std::string title;
   std::string caption{};  // of a picture, which has nothing else; empty: the title
   std::string premise{};  // of a picture too: what has happened before its first row
   std::string about{};
   std::string command{};  // that prints it
-  std::vector<Film> films{};
+  std::vector<Recording> recordings{};
 };
 
-struct Album {
+struct Page {
   std::string title;
   std::string if_empty{};  // what is said in place of sights
-  std::vector<Sight> sights{};
+  std::vector<RunView> views{};
 };
 
 }  // namespace dsys::visualizer

@@ -26,10 +26,10 @@ constexpr std::string_view fault_ink = "#8a5a00";
 constexpr std::string_view broken_ink = "#c0202e";
 constexpr std::string_view mistake_ink = "#a84a00";
 
-std::string_view colour_of(std::size_t lane) {
-  constexpr std::array<std::string_view, 8> colours{"#1d63d8", "#0b7d55", "#9333b8", "#0a7590",
-                                                    "#b42f78", "#5b6b12", "#5549d6", "#7c5a3a"};
-  return colours[lane % colours.size()];
+std::string_view color_of(std::size_t lane) {
+  constexpr std::array<std::string_view, 8> colors{"#1d63d8", "#0b7d55", "#9333b8", "#0a7590",
+                                                   "#b42f78", "#5b6b12", "#5549d6", "#7c5a3a"};
+  return colors[lane % colors.size()];
 }
 
 // A word that is longer than a line is cut.
@@ -44,8 +44,10 @@ std::vector<std::string> wrapped(std::string_view text, std::size_t columns) {
 
 class Drawing {
  public:
-  explicit Drawing(const Still& still)
-      : still_(still), film_(*still.film), layout_(layout_of(film_, still.detail, still.cut)) {}
+  explicit Drawing(const Diagram& diagram)
+      : diagram_(diagram),
+        recording_(*diagram.recording),
+        layout_(layout_of(recording_, diagram.detail, diagram.cut)) {}
 
   std::string svg() {
     add_heading();
@@ -66,7 +68,7 @@ class Drawing {
         R"(viewBox="0 0 {0:.0f} {1:.0f}" font-family="Helvetica, Arial, sans-serif" font-size="15" )"
         R"(role="img">{5}<title>{2}</title>{5}<rect width="100%" height="100%" fill="#fff"/>{5})"
         "{3}{4}</svg>",
-        width(), bottom_ + margin, xml_text(still_.title), shapes_, words_, '\n');
+        width(), bottom_ + margin, xml_text(diagram_.title), shapes_, words_, '\n');
   }
 
  private:
@@ -95,9 +97,9 @@ class Drawing {
     return ys_[place] + (height - row) * (next - ys_[place]);
   }
 
-  static void text(std::string& out, double x, double y, std::string_view colour,
+  static void text(std::string& out, double x, double y, std::string_view color,
                    std::string_view words, std::string_view more = "") {
-    out += fmt::format(R"(<text x="{:.0f}" y="{:.0f}" fill="{}"{}>{}</text>{})", x, y, colour, more,
+    out += fmt::format(R"(<text x="{:.0f}" y="{:.0f}" fill="{}"{}>{}</text>{})", x, y, color, more,
                        xml_text(words), '\n');
   }
 
@@ -106,44 +108,44 @@ class Drawing {
                            x, top, across, down, more, '\n');
   }
 
-  void path(const std::string& path_data, std::string_view colour, std::string_view more) {
-    shapes_ += fmt::format(R"(<path d="{}" stroke="{}" {}/>{})", path_data, colour, more, '\n');
+  void path(const std::string& path_data, std::string_view color, std::string_view more) {
+    shapes_ += fmt::format(R"(<path d="{}" stroke="{}" {}/>{})", path_data, color, more, '\n');
   }
 
-  void add_lines(std::string_view words, std::size_t columns, std::string_view colour,
+  void add_lines(std::string_view words, std::size_t columns, std::string_view color,
                  std::string_view more) {
     for (const std::string& line : wrapped(words, columns)) {
       bottom_ += line_height;
-      text(words_, story_left() + 34, bottom_, colour, line, more);
+      text(words_, story_left() + 34, bottom_, color, line, more);
     }
   }
 
   void add_heading() {
     for (const std::string& line :
-         wrapped(still_.title, static_cast<std::size_t>(width() / 11.5))) {
+         wrapped(diagram_.title, static_cast<std::size_t>(width() / 11.5))) {
       bottom_ += 26;
       text(words_, margin, bottom_, ink, line, R"( font-size="20" font-weight="bold")");
     }
-    if (still_.premise.empty()) return;
+    if (diagram_.premise.empty()) return;
     bottom_ += 6;
     for (const std::string& line :
-         wrapped(still_.premise, static_cast<std::size_t>(width() / 8.5))) {
+         wrapped(diagram_.premise, static_cast<std::size_t>(width() / 8.5))) {
       bottom_ += line_height;
       text(words_, margin, bottom_, ink, line);
     }
   }
 
   void add_row(std::size_t place) {
-    const Frame& frame = film_.frames[place];
+    const Frame& frame = recording_.frames[place];
     const double top = bottom_;
     const double y = ys_.emplace_back(top + 15);
-    text(words_, lanes_left - 6, y + 4, faint_ink, when_text(film_, frame),
+    text(words_, lanes_left - 6, y + 4, faint_ink, when_text(recording_, frame),
          R"( font-size="12" text-anchor="end")");
     if (const auto lane = layout_.lane_of(frame.entry.node)) {
-      text(words_, story_left(), y + 5, colour_of(*lane), to_string(frame.entry.node),
+      text(words_, story_left(), y + 5, color_of(*lane), to_string(frame.entry.node),
            R"( font-weight="bold")");
       words_ += fmt::format(R"(<circle cx="{:.0f}" cy="{:.0f}" r="5" fill="{}" stroke="#fff"/>{})",
-                            x_of(*lane), y, colour_of(*lane), '\n');
+                            x_of(*lane), y, color_of(*lane), '\n');
     }
     const bool is_fault = frame.entry.kind == EventKind::fault;
     add_lines(frame.sentence, story_columns,
@@ -152,11 +154,11 @@ class Drawing {
                               : faint_ink,
               is_fault ? R"( font-style="italic")" : "");
     Tone worst = Tone::plain;
-    for (const Remark& one : film_.remarks) {
+    for (const Remark& one : recording_.remarks) {
       if (one.frame != place) continue;
       worst = std::max(worst, one.tone);
-      const std::array colours{faint_ink, mistake_ink, broken_ink};
-      add_lines(one.text, remark_columns, colours[static_cast<std::size_t>(one.tone)],
+      const std::array colors{faint_ink, mistake_ink, broken_ink};
+      add_lines(one.text, remark_columns, colors[static_cast<std::size_t>(one.tone)],
                 R"( font-size="14" font-weight="bold")");
     }
     bottom_ += 12;
@@ -167,9 +169,9 @@ class Drawing {
 
   void add_lane(std::size_t lane, double heads) {
     const double x = x_of(lane);
-    path(fmt::format("M{:.0f} {:.0f}V{:.0f}", x, heads, bottom_), colour_of(lane),
+    path(fmt::format("M{:.0f} {:.0f}V{:.0f}", x, heads, bottom_), color_of(lane),
          R"(stroke-width="2" stroke-opacity=".4")");
-    box(x - 21, heads - 13, 42, 26, fmt::format(R"(rx="13" fill="{}")", colour_of(lane)));
+    box(x - 21, heads - 13, 42, 26, fmt::format(R"(rx="13" fill="{}")", color_of(lane)));
     text(words_, x, heads + 5, "#fff", to_string(layout_.lanes[lane]),
          R"( font-weight="bold" text-anchor="middle")");
   }
@@ -203,13 +205,13 @@ class Drawing {
   }
 
   static bool is_named(const Arrow& arrow) {
-    return arrow.named_at || arrow.fate == Arrow::Fate::is_lost;
+    return arrow.named_at || arrow.outcome == Arrow::Outcome::is_lost;
   }
 
   Stroke stroke_of(const Arrow& arrow) const {
     const double x = x_of(arrow.from);
     const double across = arrow.from == arrow.to ? 30 : x_of(arrow.to) - x;
-    const double short_by = arrow.fate == Arrow::Fate::arrives ? 6 : 22;
+    const double short_by = arrow.outcome == Arrow::Outcome::arrives ? 6 : 22;
     return {{x, y_of(arrow.top)},
             {x + across - std::copysign(short_by, across), y_of(arrow.bottom)}};
   }
@@ -219,22 +221,22 @@ class Drawing {
   }
 
   void add_arrow(const Arrow& arrow) {
-    const bool arrives = arrow.fate == Arrow::Fate::arrives;
+    const bool arrives = arrow.outcome == Arrow::Outcome::arrives;
     const Stroke line = stroke_of(arrow);
     const auto [x, y] = line.from;
     const auto [end_x, end_y] = line.to;
-    const std::string_view colour = colour_of(arrow.from);
+    const std::string_view color = color_of(arrow.from);
     const std::string_view strength =
         is_named(arrow) ? R"(stroke-width="1.6")" : R"(stroke-width="1" opacity=".3")";
-    path(fmt::format("M{:.0f} {:.0f}L{:.0f} {:.0f}", x, y, end_x, end_y), colour,
+    path(fmt::format("M{:.0f} {:.0f}L{:.0f} {:.0f}", x, y, end_x, end_y), color,
          fmt::format("{}{}", strength, arrives ? "" : R"( stroke-dasharray="4 3")"));
-    if (arrow.fate == Arrow::Fate::is_lost) {
+    if (arrow.outcome == Arrow::Outcome::is_lost) {
       path(fmt::format("M{:.0f} {:.0f}l10 10m0-10l-10 10", end_x - 5, end_y - 5), broken_ink,
            R"(stroke-width="2")");
     } else if (arrives) {
-      path("M0 0l-8-3.5v7z", colour,
+      path("M0 0l-8-3.5v7z", color,
            fmt::format(R"svg(fill="{}" {} transform="translate({:.0f} {:.0f}) rotate({:.0f})")svg",
-                       colour, strength, end_x, end_y, degrees_of(line)));
+                       color, strength, end_x, end_y, degrees_of(line)));
     }
   }
 
@@ -248,7 +250,7 @@ class Drawing {
     for (std::size_t i = 0; i < layout_.arrows.size(); ++i) {
       const Arrow& arrow = layout_.arrows[i];
       if (!is_named(arrow)) continue;
-      const std::string& name = film_.frames[arrow.sending].entry.type;
+      const std::string& name = recording_.frames[arrow.sending].entry.type;
       const Stroke label = labels.place(i, name.size());
       const std::string place = fmt::format(
           R"svg( font-size="11" text-anchor="middle" transform="translate({:.0f} {:.0f}) rotate({:.0f})")svg",
@@ -256,12 +258,12 @@ class Drawing {
       // First in white and thick, so that lines below it do not cross the letters.
       text(words_, 0, 4, "#fff", name,
            place + R"( stroke="#fff" stroke-width="4" stroke-linejoin="round")");
-      text(words_, 0, 4, colour_of(arrow.from), name, place);
+      text(words_, 0, 4, color_of(arrow.from), name, place);
     }
   }
 
-  const Still& still_;
-  const Film& film_;
+  const Diagram& diagram_;
+  const Recording& recording_;
   Layout layout_;
   std::vector<double> ys_;  // of the rows
   double bottom_ = 10;      // of what is drawn so far
@@ -271,8 +273,8 @@ class Drawing {
 
 }  // namespace
 
-std::string svg_of(const Still& still) {
-  return Drawing(still).svg();
+std::string svg_of(const Diagram& diagram) {
+  return Drawing(diagram).svg();
 }
 
 }  // namespace dsys::visualizer

@@ -91,7 +91,7 @@ const properties::Exposure& exposure_of(const properties::Flaw& flaw, const std:
   return *found;
 }
 
-problem::Recording run_exposure(const problem::Problem& problem,
+problem::RunOutput run_exposure(const problem::Problem& problem,
                                 const properties::Exposure& exposure,
                                 std::optional<std::string> flaw) {
   return problem.run({.scenario = std::string(exposure.scenario),
@@ -102,9 +102,9 @@ problem::Recording run_exposure(const problem::Problem& problem,
 }
 
 // What happened up to the violation, as a story, and message by message where it matters.
-void print_path(const problem::Recording& recording, const properties::Verdict& verdict,
+void print_path(const problem::RunOutput& run_output, const properties::Verdict& verdict,
                 terminal::Terminal& terminal) {
-  std::vector<trace::Entry> path = recording.entries;
+  std::vector<trace::Entry> path = run_output.entries;
   if (verdict.event != 0) {
     path.resize(std::min<std::size_t>(path.size(), verdict.event));
   }
@@ -121,23 +121,24 @@ void print_path(const problem::Recording& recording, const properties::Verdict& 
   narration::print_close_up(std::span(path).subspan(story_end), terminal);
   const bool is_shown = trace::belongs_to(trace::Detail::messages, path.back().kind);
   if (!is_shown) {
-    terminal.labelled(narration::with_node_colours(trace::columns_of(path.back()), terminal),
-                      trace::content_of(path.back()));
+    terminal.labeled(narration::with_node_colors(trace::columns_of(path.back()), terminal),
+                     trace::content_of(path.back()));
   }
   narration::print_who_waits(path, std::span(path).subspan(story_end), verdict, "", terminal);
 }
 
 // Where two runs part: the first event that differs.
-std::size_t parting(const std::vector<trace::Entry>& left, const std::vector<trace::Entry>& right) {
+std::size_t divergence(const std::vector<trace::Entry>& left,
+                       const std::vector<trace::Entry>& right) {
   const auto [first, second] = std::mismatch(left.begin(), left.end(), right.begin(), right.end());
   (void)second;
   return static_cast<std::size_t>(first - left.begin());
 }
 
-void print_reference(const problem::Problem& problem, const problem::Recording& flawed,
-                     const problem::Recording& reference, narration::VerdictForm form,
+void print_reference(const problem::Problem& problem, const problem::RunOutput& flawed,
+                     const problem::RunOutput& reference, narration::VerdictForm form,
                      terminal::Terminal& terminal) {
-  const std::size_t start = parting(reference.entries, flawed.entries);
+  const std::size_t start = divergence(reference.entries, flawed.entries);
   terminal.line();
   terminal.line(terminal.styled(terminal::Style::strong, "The reference under the same schedule"));
   const auto rest = std::span(reference.entries).subspan(start);
@@ -160,7 +161,7 @@ Json told_json(const Told& told) {
 }
 
 void print_json(const properties::Flaw& flaw, const properties::Exposure& exposure,
-                const problem::Recording& flawed, const problem::Recording& reference,
+                const problem::RunOutput& flawed, const problem::RunOutput& reference,
                 const Told& told, terminal::Terminal& terminal) {
   const Json document = {{"flaw", flaw.id},
                          {"story", flaw.story},
@@ -288,22 +289,22 @@ int break_as_told(const problem::Problem& problem, const properties::Flaw& flaw,
   return status;
 }
 
-visualizer::Sight sight_of_break(const problem::Problem& problem, const BreakOptions& options) {
+visualizer::RunView view_of_break(const problem::Problem& problem, const BreakOptions& options) {
   const properties::Flaw& flaw = problem::flaw_named(problem, options.flaw);
   const bool wants_other_run = options.scheduled || !options.property.empty();
   const Told told =
       wants_other_run ? std::nullopt : narration::story_of(problem, flaw, options.jobs);
-  if (told) return visualizer::sight_of_flaw(problem, flaw, *told);
+  if (told) return visualizer::view_of_flaw(problem, flaw, *told);
   const properties::Exposure& exposure = exposure_of(flaw, options.property);
-  visualizer::Sight sight =
-      visualizer::sight_of_run(problem, {.flaw = &flaw},
-                               {.scenario = std::string(exposure.scenario),
-                                .implementation = fmt::format("flaw:{}", flaw.id),
-                                .run = {.seed = exposure.seed}},
-                               {exposure.property});
-  sight.title = flaw.id;
-  sight.about = fmt::format("{} {}", flaw.story, sight.about);
-  return sight;
+  visualizer::RunView view =
+      visualizer::view_of_run(problem, {.flaw = &flaw},
+                              {.scenario = std::string(exposure.scenario),
+                               .implementation = fmt::format("flaw:{}", flaw.id),
+                               .run = {.seed = exposure.seed}},
+                              {exposure.property});
+  view.title = flaw.id;
+  view.about = fmt::format("{} {}", flaw.story, view.about);
+  return view;
 }
 
 int break_flaw(const problem::Problem& problem, const BreakOptions& options,
@@ -330,8 +331,8 @@ int break_flaw(const problem::Problem& problem, const BreakOptions& options,
         "its seed repeats");
   }
   const properties::Exposure& exposure = exposure_of(flaw, options.property);
-  const problem::Recording flawed = run_exposure(problem, exposure, std::string(flaw.id));
-  const problem::Recording reference = run_exposure(problem, exposure, std::nullopt);
+  const problem::RunOutput flawed = run_exposure(problem, exposure, std::string(flaw.id));
+  const problem::RunOutput reference = run_exposure(problem, exposure, std::nullopt);
   const properties::Verdict& verdict = flawed.result.verdicts[0];
   if (options.json) {
     print_json(flaw, exposure, flawed, reference, told, terminal);
@@ -359,18 +360,18 @@ int break_flaw(const problem::Problem& problem, const BreakOptions& options,
 }
 
 int drawn_break(const problem::Problem& problem, const BreakOptions& options,
-                const visualizer::Pictures& pictures, terminal::Terminal& terminal) {
+                const visualizer::DiagramOptions& diagrams, terminal::Terminal& terminal) {
   if (options.flaw.empty()) {
     throw UsageError(fmt::format("--{}: draws one flaw; name it, `dsys {} break` lists them",
-                                 pictures.option(), problem.name));
+                                 diagrams.option(), problem.name));
   }
   if (!options.save.empty()) {
     throw UsageError(
         fmt::format("--{0} and --save: give one; `demo --replay FILE --{0}` draws a saved way",
-                    pictures.option()));
+                    diagrams.option()));
   }
-  const int status = pictures.draw(problem, sight_of_break(problem, options), terminal);
-  return pictures.is_beside_json ? break_flaw(problem, options, terminal) : status;
+  const int status = diagrams.draw(problem, view_of_break(problem, options), terminal);
+  return diagrams.is_beside_json ? break_flaw(problem, options, terminal) : status;
 }
 
 }  // namespace
@@ -399,8 +400,8 @@ int break_command(const problem::Problem& problem, const LiveVerbs* live, const 
       .excludes("--trace")
       .excludes("--verdicts");
   parser.add_flag("--json", options.json, "one JSON document");
-  visualizer::Pictures pictures;
-  add_diagram_options(parser, pictures);
+  visualizer::DiagramOptions diagrams;
+  add_diagram_options(parser, diagrams);
   parser.parse(fmt::format("dsys {} break", problem.name), words);
   options.jobs = cores();
   if (!trace_word.empty()) options.form = trace_form(trace_word);
@@ -409,16 +410,16 @@ int break_command(const problem::Problem& problem, const LiveVerbs* live, const 
     options.verdicts = narration::VerdictForm::each;
     options.scheduled = true;
   }
-  pictures.settle(options.json, options.form.value_or(narration::TraceForm::story));
+  diagrams.settle(options.json, options.form.value_or(narration::TraceForm::story));
   terminal::Terminal terminal;
-  if (pictures.are_wanted() && engine.options.are_given()) refuse_on_engine(pictures.option());
+  if (diagrams.are_wanted() && engine.options.are_given()) refuse_on_engine(diagrams.option());
   if (options.searched && engine.options.are_given()) refuse_on_engine("search");
-  if (options.searched && pictures.are_wanted()) {
+  if (options.searched && diagrams.are_wanted()) {
     throw UsageError(
-        fmt::format("--search: goes without --{}; give one of the two", pictures.option()));
+        fmt::format("--search: goes without --{}; give one of the two", diagrams.option()));
   }
-  if (pictures.are_wanted())
-    return finished(terminal, drawn_break(problem, options, pictures, terminal));
+  if (diagrams.are_wanted())
+    return finished(terminal, drawn_break(problem, options, diagrams, terminal));
   const bool streams = engine.options.are_given() && !options.flaw.empty();
   const terminal::Paging paging(
       terminal,

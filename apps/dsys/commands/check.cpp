@@ -76,9 +76,9 @@ Sweep sweep_scenario(const problem::Problem& problem, const simulator::Scenario&
     problem::RunRequest request{.scenario = std::string(scenario.name), .options = options.run};
     choice.play_in(request);
     request.options.seed = options.first_seed + i;
-    const problem::Recording recording = problem.run(request);
+    const problem::RunOutput run_output = problem.run(request);
     const std::scoped_lock lock(mutex);
-    add_run(sweep, recording.result, request.options);
+    add_run(sweep, run_output.result, request.options);
     progress.show(++done, options.seeds);
     return true;
   });
@@ -220,9 +220,9 @@ void print_explored(const problem::Problem& problem, const model_checker::Explor
   }
 }
 
-visualizer::Sight sight_of_failure_summary(const problem::Problem& problem,
-                                           const problem::ImplementationChoice& choice,
-                                           const narration::FailureSummary& failure_summary) {
+visualizer::RunView view_of_failure_summary(const problem::Problem& problem,
+                                            const problem::ImplementationChoice& choice,
+                                            const narration::FailureSummary& failure_summary) {
   narration::RunSpec again{.scenario = std::string(failure_summary.scenario->name),
                            .implementation = choice.word(),
                            .run = failure_summary.run};
@@ -230,10 +230,10 @@ visualizer::Sight sight_of_failure_summary(const problem::Problem& problem,
     again = narration::shrunk_demo(again.scenario, again.implementation, *failure_summary.shrunk);
   std::vector<std::string_view> judged;
   if (!failure_summary.broken.empty()) judged = {narration::first_broken(failure_summary.broken)};
-  visualizer::Sight sight = visualizer::sight_of_run(problem, choice, again, judged);
+  visualizer::RunView view = visualizer::view_of_run(problem, choice, again, judged);
   if (failure_summary.shrunk)
-    sight.about += " " + narration::shrunk_sentence(problem, *failure_summary.shrunk);
-  return sight;
+    view.about += " " + narration::shrunk_sentence(problem, *failure_summary.shrunk);
+  return view;
 }
 
 struct Findings {
@@ -383,23 +383,23 @@ int check_problem(const problem::Problem& problem, const CheckOptions& options,
 }
 
 int check_and_draw(const problem::Problem& problem, const CheckOptions& options,
-                   const visualizer::Pictures& pictures, terminal::Terminal& terminal) {
+                   const visualizer::DiagramOptions& diagrams, terminal::Terminal& terminal) {
   const problem::ImplementationChoice choice =
       problem::implementation_named(problem, options.implementation);
   const Findings findings =
-      checked_by(problem, choice, options, visualizer::Report(pictures, terminal).terminal());
-  visualizer::Album album{
+      checked_by(problem, choice, options, visualizer::ReportOutput(diagrams, terminal).terminal());
+  visualizer::Page page{
       .title = fmt::format("dsys {} check: {}", problem.name, choice.text()),
       .if_empty = findings.violation ? "The program could not be searched: there is no run to show."
                                      : "Nothing was found that breaks a guarantee."};
   for (const narration::FailureSummary& one : findings.breakdowns)
-    album.sights.push_back(sight_of_failure_summary(problem, choice, one));
+    page.views.push_back(view_of_failure_summary(problem, choice, one));
   for (const auto& [search, counterexample] : findings.ways) {
-    album.sights.push_back(visualizer::sight_of_path(
+    page.views.push_back(visualizer::view_of_path(
         problem, choice, {.exploration = std::string(search->name)}, counterexample.steps));
   }
   terminal.flush();  // whatever becomes of the files
-  pictures.draw(album, terminal);
+  diagrams.draw(page, terminal);
   return findings.violation ? exit_violation : exit_fine;
 }
 
@@ -466,10 +466,10 @@ int check_command(const problem::Problem& problem, const Words& words) {
                   "an exploration tells nodes apart that play the same part");
   parser.add_flag("--verdicts", each_verdict, "in how many seeds each witness was seen");
   parser.add_flag("--json", options.json, "one JSON document");
-  visualizer::Pictures pictures;
-  add_diagram_options(parser, pictures);
+  visualizer::DiagramOptions diagrams;
+  add_diagram_options(parser, diagrams);
   parser.parse(fmt::format("dsys {} check", problem.name), words);
-  pictures.settle(options.json);
+  diagrams.settle(options.json);
   terminal::Terminal terminal;
   player.yield_scenario_file(options.scenario);
   const auto implementation = player.named(problem, parser, options.scenario, terminal);
@@ -485,8 +485,8 @@ int check_command(const problem::Problem& problem, const Words& words) {
   options.limits.jobs = options.jobs;
   options.limits.memory = parse_integer("--memory", memory, 1, 1'000'000) * 1'000'000;
   const problem::Problem checked = with_scenario_file(problem, options.scenario);
-  return finished(terminal, pictures.are_wanted()
-                                ? check_and_draw(checked, options, pictures, terminal)
+  return finished(terminal, diagrams.are_wanted()
+                                ? check_and_draw(checked, options, diagrams, terminal)
                                 : check_problem(checked, options, terminal));
 }
 

@@ -99,9 +99,9 @@ class Showing final : public Observer {
       : problem_(problem), chosen_(chosen), options_(options), terminal_(terminal) {}
 
   properties::RunResult as_metrics() {
-    const problem::Recording recording = run();
-    terminal_.part(recording.metrics + '\n');
-    return recording.result;
+    const problem::RunOutput run_output = run();
+    terminal_.part(run_output.metrics + '\n');
+    return run_output.result;
   }
 
   // One line; what is known only at the end stands behind the trace.
@@ -122,8 +122,8 @@ class Showing final : public Observer {
       terminal_.part(held);
       held.clear();
     };
-    const problem::Recording recording = run();
-    const properties::RunResult& result = recording.result;
+    const problem::RunOutput run_output = run();
+    const properties::RunResult& result = run_output.result;
     const std::string answer = answer_of_run();
     terminal_.part(held);
     Json tail = {
@@ -155,14 +155,14 @@ class Showing final : public Observer {
     request_.options.on_run_start = [this](const properties::RunStart& run_start) {
       begin_text(run_start);
     };
-    const problem::Recording recording = run();
+    const problem::RunOutput run_output = run();
     if (is_story) {
       lanes_ = narration::Lanes::begin(options_.lanes, options_.form,
                                        narration::Lanes::topology_of(nodes_, story_), terminal_);
       narration::print_story(story_, demo_story_lines_max, lanes_, terminal_);
     }
     if (options_.form != narration::TraceForm::none) terminal_.line();
-    narration::tell_verdicts(problem_, recording.result, options_.verdicts, terminal_);
+    narration::tell_verdicts(problem_, run_output.result, options_.verdicts, terminal_);
     print_remarks(problem_, *chosen_.scenario, options_.run, terminal_);
     if (is_story) print_setting(chosen_, options_, terminal_);
     narration::print_command(is_story ? "Every message: " : "The story: ",
@@ -178,9 +178,9 @@ class Showing final : public Observer {
     }
     if (const std::string answer = answer_of_run(); !answer.empty()) {
       terminal_.line();
-      terminal_.labelled(terminal_.styled(terminal::Style::strong, "Answer: "), answer);
+      terminal_.labeled(terminal_.styled(terminal::Style::strong, "Answer: "), answer);
     }
-    return recording.result;
+    return run_output.result;
   }
 
   void observe(const Event& event) override {
@@ -203,12 +203,12 @@ class Showing final : public Observer {
   }
 
  private:
-  problem::Recording run() {
+  problem::RunOutput run() {
     chosen_.implementation.play_in(request_);
-    problem::Recording recording =
+    problem::RunOutput run_output =
         options_.on_engine ? options_.on_engine(request_) : problem_.run(request_);
     bar_.hide();
-    return recording;
+    return run_output;
   }
 
   // An engine's run cannot be made again for a comparison.
@@ -240,7 +240,7 @@ class Showing final : public Observer {
   std::function<void(const trace::Entry&)> print_;  // none: nothing is printed while it runs
   narration::Watch watch_{problem_, *chosen_.scenario};
   bool tells_story_ = false;
-  std::vector<narration::Beat> story_;  // which is shortened as a whole
+  std::vector<narration::StoryEntry> story_;  // which is shortened as a whole
   std::vector<NodeId> nodes_;
   narration::Arrows arrows_;
   std::optional<narration::Lanes> lanes_;
@@ -277,7 +277,7 @@ struct DemoWords {
   RunWords run;
   PlayerWords player;
   EngineWords engine;
-  visualizer::Pictures pictures;
+  visualizer::DiagramOptions diagrams;
   DemoOptions options;
   std::string trace = "story";
   std::string out;
@@ -310,7 +310,7 @@ struct DemoWords {
     }
     parser.add_option("--out", "FILE", out, "write to a file");
     parser.add_option("--replay", "FILE", replayed, "a way that a search has found and saved");
-    add_diagram_options(parser, pictures);
+    add_diagram_options(parser, diagrams);
     if (problem.own_demo) own_options.add_to(parser, *problem.own_demo);
     parser.parse(fmt::format("dsys {} demo", problem.name), words);
     own = own_options.values();
@@ -318,9 +318,9 @@ struct DemoWords {
     if (each_verdict) options.verdicts = narration::VerdictForm::each;
     options.form = trace_form(trace);
     options.run = run.options();
-    pictures.settle(options.json || options.metrics, options.form);
+    diagrams.settle(options.json || options.metrics, options.form);
     terminal::check_files_differ(
-        {{"--out", out}, {"--html", pictures.html}, {"--svg", pictures.svg}});
+        {{"--out", out}, {"--html", diagrams.html}, {"--svg", diagrams.svg}});
   }
 
   // False if a folder does not build, which the terminal is told.
@@ -343,8 +343,8 @@ int drawn_demo(const problem::Problem& problem, DemoWords& said, terminal::Termi
   const problem::ImplementationChoice choice =
       problem::implementation_named(problem, options.implementation);
   const int status =
-      said.pictures.draw(problem, visualizer::sight_of_run(problem, choice, options), terminal);
-  return said.pictures.is_beside_json ? demo(problem, options, terminal) : status;
+      said.diagrams.draw(problem, visualizer::view_of_run(problem, choice, options), terminal);
+  return said.diagrams.is_beside_json ? demo(problem, options, terminal) : status;
 }
 
 int simulated_demo(const problem::Problem& problem, DemoVerb verb, DemoWords& said,
@@ -355,7 +355,7 @@ int simulated_demo(const problem::Problem& problem, DemoVerb verb, DemoWords& sa
   const bool trickles =
       problem::is_program(options.implementation) && options.form == narration::TraceForm::messages;
   const terminal::Paging paging(terminal, is_for_pager(options.form, options.json) && !trickles &&
-                                              !said.pictures.are_wanted());
+                                              !said.diagrams.are_wanted());
   if (said.list) return list_problem(problem, options.json, terminal);
   if (!said.replayed.empty()) {
     const bool names_other =
@@ -363,11 +363,11 @@ int simulated_demo(const problem::Problem& problem, DemoVerb verb, DemoWords& sa
     const ReplayOptions way{.file = said.replayed,
                             .implementation = names_other ? options.implementation : "",
                             .json = options.json};
-    if (!said.pictures.are_wanted()) return replay(problem, way, terminal);
-    const int status = said.pictures.draw(problem, sight_of_replay(problem, way), terminal);
+    if (!said.diagrams.are_wanted()) return replay(problem, way, terminal);
+    const int status = said.diagrams.draw(problem, view_of_replay(problem, way), terminal);
     return options.json ? replay(problem, way, terminal) : status;
   }
-  if (said.pictures.are_wanted()) return drawn_demo(problem, said, terminal);
+  if (said.diagrams.are_wanted()) return drawn_demo(problem, said, terminal);
   if (!means_own_demo(problem, verb, options, said.own)) return demo(problem, options, terminal);
   if (!said.run.nodes.empty()) said.own["nodes"] = {said.run.nodes};
   said.own["seed"] = {std::to_string(options.run.seed)};
@@ -379,7 +379,7 @@ int live_demo(const problem::Problem& problem, const LiveVerbs& live, DemoWords&
               terminal::Terminal& terminal) {
   if (said.list) return live.list(said.engine.options, said.options.json, terminal);
   if (!said.replayed.empty()) refuse_on_engine("replay");
-  if (said.pictures.are_wanted()) refuse_on_engine(said.pictures.option());
+  if (said.diagrams.are_wanted()) refuse_on_engine(said.diagrams.option());
   const std::string& scenario = said.options.scenario;
   if (!live.has_scenario(scenario) && names_scenario_file(problem, scenario)) {
     refuse_on_engine("scenario FILE");

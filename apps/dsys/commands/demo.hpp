@@ -24,7 +24,7 @@ struct DemoOptions : narration::RunSpec {
   narration::VerdictForm verdicts = narration::VerdictForm::brief;
   bool metrics = false;  // nothing but these
   bool json = false;
-  std::function<problem::Recording(const problem::RunRequest& request)>
+  std::function<problem::RunOutput(const problem::RunRequest& request)>
       on_engine{};     // none: in the simulator
   Json engine_json{};  // with `on_engine`: the "engine" member of the JSON output
 };

@@ -55,9 +55,9 @@ Json finding_json(const Finding& finding) {
 
 void print_finding(const Finding& finding, terminal::Terminal& terminal) {
   const auto print = [&](terminal::Style style, std::string_view state, std::string_view text) {
-    terminal.labelled(fmt::format("{:<11}{} ", finding.system.title,
-                                  terminal.styled(style, fmt::format("{:<7}", state))),
-                      printable(text));
+    terminal.labeled(fmt::format("{:<11}{} ", finding.system.title,
+                                 terminal.styled(style, fmt::format("{:<7}", state))),
+                     printable(text));
   };
   if (!finding.found) {
     print(terminal::Style::bad, "missing",

@@ -170,15 +170,16 @@ void note_grade(const grading::Graded& all) {
 
 int grade_once(const problem::Problem& problem, const grading::GradeOptions& options,
                const starter_kits::BuiltProgram& program, const grading::ReportOptions& reports,
-               const visualizer::Pictures& pictures, terminal::Terminal& terminal) {
+               const visualizer::DiagramOptions& diagrams, terminal::Terminal& terminal) {
   const bool is_built = !program.complaint;
   grading::Graded all = grading::graded_program(problem, options, program);
   if (is_built && grading::counts_as_progress(all, options)) note_grade(all);
   if (reports.json) terminal.line(grading::grade_json(all).dump());
   if (!reports.json)
-    grading::print_graded(all, options, program, visualizer::Report(pictures, terminal).terminal());
+    grading::print_graded(all, options, program,
+                          visualizer::ReportOutput(diagrams, terminal).terminal());
   terminal.finish();  // whatever becomes of the files
-  if (pictures.are_wanted()) pictures.draw(grading::album_of_deductions(all), terminal);
+  if (diagrams.are_wanted()) diagrams.draw(grading::page_of_deductions(all), terminal);
   terminal.finish();
   const int status = is_built && all.grade.passed(options.pass) ? exit_fine : exit_violation;
   if (reports.junit.empty() && reports.gradescope.empty()) return status;
@@ -197,7 +198,7 @@ int grade_once(const problem::Problem& problem, const grading::GradeOptions& opt
 
 [[noreturn]] void watch(const problem::Problem& problem, const grading::GradeOptions& options,
                         const grading::ReportOptions& reports,
-                        const visualizer::Pictures& pictures) {
+                        const visualizer::DiagramOptions& diagrams) {
   if (options.exec.empty() && !std::filesystem::is_directory(options.directory)) {
     (void)starter_kits::read_kit(options.directory);  // says what is wrong
   }
@@ -206,20 +207,20 @@ int grade_once(const problem::Problem& problem, const grading::GradeOptions& opt
     const starter_kits::BuiltProgram program = grading::program_to_grade(problem, options);
     has_built();
     terminal::Terminal terminal;
-    (void)grade_once(problem, options, program, reports, pictures, terminal);
+    (void)grade_once(problem, options, program, reports, diagrams, terminal);
   });
 }
 
 int grade_program(const problem::Problem& problem, const grading::GradeOptions& options,
-                  const grading::ReportOptions& reports, const visualizer::Pictures& pictures,
+                  const grading::ReportOptions& reports, const visualizer::DiagramOptions& diagrams,
                   bool is_watching, terminal::Terminal& terminal) {
   grading::check_what_is_graded(problem, options);
   // Before the work, not after it.
   if (!reports.junit.empty()) (void)terminal::Terminal("--junit", reports.junit);
   if (!reports.gradescope.empty()) (void)terminal::Terminal("--gradescope", reports.gradescope);
-  if (is_watching) watch(problem, options, reports, pictures);
+  if (is_watching) watch(problem, options, reports, diagrams);
   return grade_once(problem, options, grading::program_to_grade(problem, options), reports,
-                    pictures, terminal);
+                    diagrams, terminal);
 }
 
 }  // namespace
@@ -238,10 +239,10 @@ int grade_command(const problem::Problem& problem, const Words& words) {
   grade.add_to(parser, options);
   add_grade_forms(parser, grade, options, reports);
   of_class.add_to(parser);
-  visualizer::Pictures pictures;
-  add_diagram_options(parser, pictures);
+  visualizer::DiagramOptions diagrams;
+  add_diagram_options(parser, diagrams);
   parser.parse(fmt::format("dsys {} grade", problem.name), words);
-  pictures.settle(reports.json);
+  diagrams.settle(reports.json);
   if ((folders.empty() ? 0U : 1U) + parser.count("--exec") + parser.count("--impl") > 1) {
     throw UsageError("a folder, --exec and --impl: each say what is graded; give one");
   }
@@ -259,7 +260,7 @@ int grade_command(const problem::Problem& problem, const Words& words) {
   }
   if (!folders.empty()) options.directory = folders[0];
   return finished(terminal,
-                  grade_program(graded, options, reports, pictures, grade.watch, terminal));
+                  grade_program(graded, options, reports, diagrams, grade.watch, terminal));
 }
 
 // `dsys grade DIR`: the folder says which problem it answers; of a class, most folders do.

@@ -49,7 +49,7 @@ void print_rows(std::span<const Row> rows, terminal::Terminal& terminal) {
   for (const auto& [form, what] : rows) {
     const bool is_long = form.size() > form_width;
     if (is_long) terminal.line(fmt::format("  {}", form));
-    terminal.labelled(fmt::format("  {:<{}} ", is_long ? "" : form, form_width), what);
+    terminal.labeled(fmt::format("  {:<{}} ", is_long ? "" : form, form_width), what);
   }
 }
 
@@ -72,7 +72,7 @@ void print_events(const problem::Problem& problem, terminal::Terminal& terminal)
       if (group.name != group_name) continue;
       std::vector<std::string> types;
       for (const node_protocol::NamedType& type : group.types) types.push_back(fields_of(type));
-      terminal.labelled(fmt::format("  {:<23} ", verb), fmt::format("{}", fmt::join(types, ", ")));
+      terminal.labeled(fmt::format("  {:<23} ", verb), fmt::format("{}", fmt::join(types, ", ")));
     }
   }
   terminal.line("  syncs, restarts         alone");
@@ -230,11 +230,11 @@ void print_cast_word(const problem::TopologyKeyword& word, ShapeTeller& shapes,
                : shapes.of_value(type, nullptr);
   }
   terminal.line();
-  terminal.labelled(terminal.styled(terminal::Style::strong, name) + " ", rest);
+  terminal.labeled(terminal.styled(terminal::Style::strong, name) + " ", rest);
   terminal.paragraph(word.what, 4);
   while (const Type* const type = shapes.next_struct()) {
-    terminal.labelled(fmt::format("    {}: ", type->name),
-                      shapes.of_fields(type->fields, type->default_value));
+    terminal.labeled(fmt::format("    {}: ", type->name),
+                     shapes.of_fields(type->fields, type->default_value));
   }
 }
 

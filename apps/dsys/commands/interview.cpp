@@ -215,10 +215,11 @@ int interview_about(const problem::Problem& problem, const InterviewOptions& opt
     if (!notes.can_rewrite()) return;
     notes.keep([&](const interview::Voice& into) { print_notes(problem, so_far, into); });
   };
-  const interview::Setting setting{.level = options.level.value_or(interview::Level::senior),
-                                   .only = options.step,
-                                   .earlier = progress.interview,
-                                   .after_part = keep_part};
+  const interview::InterviewSettings setting{
+      .level = options.level.value_or(interview::Level::senior),
+      .only = options.step,
+      .earlier = progress.interview,
+      .after_part = keep_part};
   const interview::Record record = hold_interview(problem, guide, setting, *candidate, voice);
   give_feedback(record, progress, voice);
   if (options.json) terminal.line(interview_json(record, progress).dump());

@@ -44,7 +44,7 @@ void print_problems(std::span<const PlannedProblem> problems, terminal::Terminal
         terminal.width() < 80 ? 0 : 42, interview::hours_to_build(one.name),
         is_begun && !has_room ? terminal.styled(terminal::Style::good, " (begun)") : ""));
     if (!is_begun || !has_room) continue;
-    terminal.labelled(
+    terminal.labeled(
         std::string(20, ' '),
         terminal.styled(terminal::Style::good, study::progress_text(one.problem(), known->second)));
   }
@@ -70,15 +70,15 @@ int list_problems(std::span<const PlannedProblem> problems, bool json,
                   interview::reading_minutes, interview::interview_minutes),
       2);
   terminal.line();
-  terminal.labelled("dsys PROBLEM VERB   ",
-                    "demo (the default), break, check, play, read, quiz, interview, start, grade, "
-                    "solution, protocol, node, list. Each has --help.");
-  terminal.labelled("Verbs of their own  ",
-                    "queue delivery|retention, cache simulate|trace|writes, transactions "
-                    "compare|history, service grpc");
-  terminal.labelled("Without a problem   ",
-                    "plan DAYS, interview, quiz, progress, history (judges your own "
-                    "system), doctor (finds real systems)");
+  terminal.labeled("dsys PROBLEM VERB   ",
+                   "demo (the default), break, check, play, read, quiz, interview, start, grade, "
+                   "solution, protocol, node, list. Each has --help.");
+  terminal.labeled("Verbs of their own  ",
+                   "queue delivery|retention, cache simulate|trace|writes, transactions "
+                   "compare|history, service grpc");
+  terminal.labeled("Without a problem   ",
+                   "plan DAYS, interview, quiz, progress, history (judges your own "
+                   "system), doctor (finds real systems)");
   terminal.paragraph(
       "Begin with `dsys hashring`, the smallest. `dsys plan 3` fills three evenings.");
   return exit_fine;

@@ -49,8 +49,7 @@ int list_games(const problem::Problem& problem, bool json, terminal::Terminal& t
     if (json) continue;
     terminal.line(terminal.styled(terminal::Style::strong, search.name));
     terminal.paragraph(search.title, 4);
-    if (!flaws.empty())
-      terminal.labelled("    --break ", fmt::format("{}", fmt::join(flaws, ", ")));
+    if (!flaws.empty()) terminal.labeled("    --break ", fmt::format("{}", fmt::join(flaws, ", ")));
   }
   terminal.line(json
                     ? Json{{"problem", problem.name}, {"searches", rows}}.dump()
@@ -62,11 +61,12 @@ int list_games(const problem::Problem& problem, bool json, terminal::Terminal& t
 // --- In a terminal ---
 
 // What the story has of one move; 0 is the opening, of which only the end is told.
-void print_happened(const visualizer::Film& film, std::size_t move, terminal::Terminal& terminal) {
+void print_happened(const visualizer::Recording& recording, std::size_t move,
+                    terminal::Terminal& terminal) {
   constexpr std::size_t prefix_lines_max = 8;
   const Time time = 1ms * static_cast<long>(move);
   std::vector<const visualizer::Frame*> told;
-  for (const visualizer::Frame& one : film.frames) {
+  for (const visualizer::Frame& one : recording.frames) {
     if (one.is_told && one.entry.time == time) told.push_back(&one);
   }
   if (move == 0 && told.size() > prefix_lines_max) {
@@ -80,17 +80,17 @@ void print_happened(const visualizer::Film& film, std::size_t move, terminal::Te
     const bool is_fault = one->entry.kind == EventKind::fault;
     const std::string who =
         is_fault ? terminal.styled(terminal::Style::fault, "-- ")
-                 : terminal::in_own_colour(terminal, node, fmt::format("{:<3}", to_string(node)));
-    terminal.labelled(fmt::format("  {} ", who), printable(one->sentence));
+                 : terminal::in_own_color(terminal, node, fmt::format("{:<3}", to_string(node)));
+    terminal.labeled(fmt::format("  {} ", who), printable(one->sentence));
   }
-  if (film.failure && film.frames.back().entry.time == time) {
-    properties::RunFailure failure = *film.failure;
+  if (recording.failure && recording.frames.back().entry.time == time) {
+    properties::RunFailure failure = *recording.failure;
     failure.event = 0;  // a game has no clock
     terminal.line();
     return narration::print_failure(failure, terminal);
   }
-  for (const visualizer::Remark& one : film.remarks) {
-    if (film.frames[one.frame].entry.time != time) continue;
+  for (const visualizer::Remark& one : recording.remarks) {
+    if (recording.frames[one.frame].entry.time != time) continue;
     terminal.line();
     terminal.paragraph(terminal.styled(terminal::Style::bad, printable(one.text)));
   }
@@ -115,23 +115,23 @@ void print_beginning(const PlayTable& table, terminal::Terminal& terminal) {
     if (move == 0 && search.prefix.empty()) continue;
     terminal.line();
     terminal.line(move == 0 ? "So far:" : fmt::format("Move {}:", move));
-    print_happened(table.game().film(), move, terminal);
+    print_happened(table.game().recording(), move, terminal);
   }
 }
 
-void print_choices(const visualizer::Play& game, terminal::Terminal& terminal) {
+void print_choices(const visualizer::PlaySession& game, terminal::Terminal& terminal) {
   terminal.line();
   terminal.line(terminal.styled(terminal::Style::strong,
                                 game.choices().empty() ? "Nothing more can happen."
                                                        : fmt::format("Move {}: what happens next?",
                                                                      game.chosen().size() + 1)));
   for (std::size_t i = 0; i < game.choices().size(); ++i) {
-    terminal.labelled(fmt::format("{:>4}  ", i + 1), printable(game.choices()[i].sentence));
+    terminal.labeled(fmt::format("{:>4}  ", i + 1), printable(game.choices()[i].sentence));
   }
 }
 
 // The words of a line, parted by blanks or commas. None at the end of the input, and at Ctrl-C.
-std::optional<std::vector<std::string>> typed_words(const visualizer::Play& game,
+std::optional<std::vector<std::string>> typed_words(const visualizer::PlaySession& game,
                                                     terminal::Terminal& terminal) {
   constexpr std::size_t length_max = 1000;
   terminal.prompt(fmt::format("{}u (back), s (state), ? (what to fear), {}q (end): ",
@@ -151,23 +151,23 @@ std::optional<std::vector<std::string>> typed_words(const visualizer::Play& game
 
 // False if the word was answered, and nothing has happened.
 bool take_word(PlayTable& table, const std::string& word, terminal::Terminal& terminal) {
-  const visualizer::Play& game = table.game();
+  const visualizer::PlaySession& game = table.game();
   const std::size_t before = game.chosen().size();
   const std::vector<std::string> answer = table.hear(word);
   for (const std::string& one : answer) {
     const std::size_t indent = std::min(one.find_first_not_of(' '), one.size());
-    terminal.labelled(std::string(2 + indent, ' '), printable(one.substr(indent)));
+    terminal.labeled(std::string(2 + indent, ' '), printable(one.substr(indent)));
   }
   const std::size_t now = game.chosen().size();
-  if (now > before) print_happened(game.film(), now, terminal);
+  if (now > before) print_happened(game.recording(), now, terminal);
   if (now < before) terminal.line(fmt::format("  Move {} is taken back.", before));
   return now != before;
 }
 
 void play_in_terminal(PlayTable& table, terminal::Terminal& terminal) {
   constexpr unsigned idle_lines_max = 100;  // of an input that no person types
-  const visualizer::Play& game = table.game();
-  const auto is_over = [&] { return table.has_ended() || game.film().is_broken; };
+  const visualizer::PlaySession& game = table.game();
+  const auto is_over = [&] { return table.has_ended() || game.recording().is_broken; };
   print_beginning(table, terminal);
   for (unsigned idle = 0; !is_over() && (idle < idle_lines_max || isatty(STDIN_FILENO) != 0);) {
     if (idle++ == 0) print_choices(game, terminal);
@@ -182,7 +182,7 @@ void play_in_terminal(PlayTable& table, terminal::Terminal& terminal) {
 
 // --- For a page, and for programs ---
 
-std::vector<std::string> sentences_of(const visualizer::Play& game) {
+std::vector<std::string> sentences_of(const visualizer::PlaySession& game) {
   std::vector<std::string> sentences;
   sentences.reserve(game.choices().size());
   for (const visualizer::Choice& one : game.choices()) sentences.push_back(one.sentence);
@@ -202,11 +202,11 @@ void play_in_browser(PlayTable& table, terminal::Terminal& terminal) {
                 {"has_ended", table.has_ended()}};
   };
   visualizer::serve(
-      {.page = [&] { return visualizer::html_of(table.album(), game_json({})); },
+      {.page = [&] { return visualizer::html_of(table.page(), game_json({})); },
        .post =
            [&](const std::string& word) {
              const std::vector<std::string> said = table.hear(word);
-             return visualizer::album_json(table.album(), game_json(said)).dump();
+             return visualizer::page_json(table.page(), game_json(said)).dump();
            },
        .is_done = [&] { return table.has_ended(); }},
       [&](const std::string& address) {
@@ -216,14 +216,14 @@ void play_in_browser(PlayTable& table, terminal::Terminal& terminal) {
 }
 
 Json play_json(const PlayTable& table) {
-  const visualizer::Play& game = table.game();
+  const visualizer::PlaySession& game = table.game();
   return {{"problem", table.setting().problem.name},
           {"exploration", table.search().name},
           {"implementation", table.setting().implementation.word()},
           {"par", game.par() == 0 ? Json() : Json(game.par())},
           {"chosen", game.chosen()},
           {"steps", Json::array_of(game.steps(), Json::raw)},
-          {"broken", game.film().is_broken ? Json(game.film().point) : Json()},
+          {"broken", game.recording().is_broken ? Json(game.recording().point) : Json()},
           {"mistake", game.mistake() ? Json(game.mistake()->text) : Json()},
           {"choices", sentences_of(game)},
           {"replay", table.command()}};
@@ -233,7 +233,7 @@ int play_at(PlayTable& table, const PlayOptions& options, terminal::Terminal& te
   table.choose_all(options.choices);
   if (options.json) {
     terminal.line(play_json(table).dump());
-  } else if (!options.pictures.are_printed()) {
+  } else if (!options.diagrams.are_printed()) {
     options.web ? play_in_browser(table, terminal) : play_in_terminal(table, terminal);
     terminal.line();
     terminal.paragraph(terminal.styled(terminal::Style::strong, table.outcome()));
@@ -248,24 +248,24 @@ int play_at(PlayTable& table, const PlayOptions& options, terminal::Terminal& te
                                         .implementation = table.setting().implementation.word(),
                                         .steps = table.game().steps()});
   }
-  if (options.pictures.are_wanted()) options.pictures.draw(table.album(), terminal);
-  return table.game().film().is_broken ? exit_violation : exit_fine;
+  if (options.diagrams.are_wanted()) options.diagrams.draw(table.page(), terminal);
+  return table.game().recording().is_broken ? exit_violation : exit_fine;
 }
 
 int play(const problem::Problem& problem, const PlayOptions& options,
          terminal::Terminal& terminal) {
   check_playable(problem);
   if (options.list) return list_games(problem, options.json, terminal);
-  if (options.web && (options.json || options.pictures.are_printed())) {
+  if (options.web && (options.json || options.diagrams.are_printed())) {
     throw UsageError("--web: is played in a browser; leave out --json, --mermaid and --shiviz");
   }
   if (options.any_fault && !options.save.empty()) {
     throw UsageError("--save: keeps a way within the bounds of its search; leave out --any-fault");
   }
   terminal::check_file_name("--save", options.save, "way.json");
-  const visualizer::Pictures& pictures = options.pictures;
+  const visualizer::DiagramOptions& diagrams = options.diagrams;
   terminal::check_files_differ(
-      {{"--save", options.save}, {"--html", pictures.html}, {"--svg", pictures.svg}});
+      {{"--save", options.save}, {"--html", diagrams.html}, {"--svg", diagrams.svg}});
   if (!options.save.empty()) (void)terminal::Terminal("--save", options.save);  // before the game
   try {
     PlayTable table(setting_of(problem, options));
@@ -322,9 +322,9 @@ int play_command(const problem::Problem& problem, const Words& words) {
   parser.add_option("--choices", "LIST", options.choices, "make these choices first: 3,1,2");
   parser.add_option("--save", "FILE", options.save, "keep the way, for demo --replay");
   parser.add_flag("--json", options.json, "how it stands after --choices; nothing is asked");
-  add_diagram_options(parser, options.pictures);
+  add_diagram_options(parser, options.diagrams);
   parser.parse(fmt::format("dsys {} play", problem.name), words);
-  options.pictures.settle(options.json);
+  options.diagrams.settle(options.json);
   sort_out_game(problem, parser, player.place, options);
   terminal::Terminal terminal;
   std::string scenario;

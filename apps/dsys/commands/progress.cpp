@@ -76,14 +76,14 @@ int show_progress(std::span<const PlannedProblem> problems, bool json,
   for (const PlannedProblem& one : problems) {
     const std::string label = fmt::format("  {:<13} ", one.name);
     if (one.problem == nullptr) {
-      terminal.labelled(terminal.styled(terminal::Style::faint, label), "not in this program");
+      terminal.labeled(terminal.styled(terminal::Style::faint, label), "not in this program");
       continue;
     }
     const study::ProblemProgress progress = progress_of(all, one.name);
     const std::string done = study::progress_text(one.problem(), progress);
-    terminal.labelled(label, done.empty() ? "not begun" : done);
+    terminal.labeled(label, done.empty() ? "not begun" : done);
     const std::string next = study::next_step(one.problem(), progress);
-    terminal.labelled("                ", next.empty() ? "all done" : "next: " + next);
+    terminal.labeled("                ", next.empty() ? "all done" : "next: " + next);
   }
   return exit_fine;
 }

@@ -40,7 +40,7 @@ void print_type(const node_protocol::NamedType& type, terminal::Terminal& termin
   for (const node_protocol::FieldType& field : type.fields)
     width = std::max(width, field.name.size());
   for (const node_protocol::FieldType& field : type.fields) {
-    terminal.labelled(
+    terminal.labeled(
         fmt::format("    {:<{}}  ", field.name, width),
         fmt::format("{}, default {}", node_protocol::text_of(*field.holds), field.default_value));
   }

@@ -143,12 +143,12 @@ void print_question(const study::Question& question, terminal::Terminal& termina
   if (question.is_choice()) terminal.line();
   for (const study::Choice& one : question.choices) {
     const std::string letter(1, one.letter);
-    terminal.labelled(fmt::format("    {}  ", terminal.styled(terminal::Style::strong, letter)),
-                      one.text);
+    terminal.labeled(fmt::format("    {}  ", terminal.styled(terminal::Style::strong, letter)),
+                     one.text);
   }
 }
 
-void print_judgement(const Judged& judged, terminal::Terminal& terminal) {
+void print_judgment(const Judged& judged, terminal::Terminal& terminal) {
   const study::Question& question = judged.card->question;
   terminal.line();
   terminal.line(judged.right
@@ -157,7 +157,7 @@ void print_judgement(const Judged& judged, terminal::Terminal& terminal) {
                                     : "  Good that you say so.") +
                           fmt::format(" The answer is {}.", study::to_string(question.answer)));
   terminal.paragraph(question.explanation, 2);
-  terminal.labelled(terminal.styled(terminal::Style::faint, "  Source: "), question.source);
+  terminal.labeled(terminal.styled(terminal::Style::faint, "  Source: "), question.source);
   terminal.line();
 }
 
@@ -344,7 +344,7 @@ int judge_answers(const Deck& deck, const QuizOptions& options, terminal::Termin
     print_question(one.card->question, terminal);
     terminal.line();
     terminal.line(fmt::format("  Your answer: {}", one.given ? study::to_string(*one.given) : "?"));
-    print_judgement(one, terminal);
+    print_judgment(one, terminal);
   }
   return finish_quiz(deck, judged, options, terminal);
 }
@@ -413,7 +413,7 @@ int ask_questions(const Deck& deck, const QuizOptions& options, terminal::Termin
     if (!given) break;
     judged.push_back(*given);
     note_answers(std::span(judged).last(1));
-    print_judgement(judged.back(), terminal);
+    print_judgment(judged.back(), terminal);
   }
   if (judged.size() < cards.size()) {
     terminal.line();

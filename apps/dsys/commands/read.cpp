@@ -71,7 +71,7 @@ terminal::Style style_of(terminal::TextStyle style) {
 std::string rendered(std::string_view text, bool plain, const terminal::Terminal& terminal) {
   terminal::MarkdownOptions options{.width = terminal.width()};
   if (!plain) options.box_characters = terminal.unicode();
-  if (!plain && terminal.colour()) {
+  if (!plain && terminal.color()) {
     options.paint = [&terminal](terminal::TextStyle style, std::string_view part) {
       return terminal.styled(style_of(style), part);
     };

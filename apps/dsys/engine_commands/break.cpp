@@ -102,7 +102,7 @@ struct Comparison {
   }
 
   bool breaks_in_document() const {
-    problem::Recording flawed;
+    problem::RunOutput flawed;
     for (unsigned i = 0; i < attempts_max && !flawed.result.any_broken(); ++i) {
       flawed = run(offer, of_flaw(trace::Detail::all));
     }

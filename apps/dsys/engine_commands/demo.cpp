@@ -55,7 +55,7 @@ void print_demo_end(const Offer& offer, const cli::Chosen& chosen, narration::Ve
     left_out.push_back(fmt::format("{} {}", one.id, one.name));
   }
   if (!left_out.empty() && form == narration::VerdictForm::each) {
-    terminal.labelled("  unjudged  ", fmt::format("{}", fmt::join(left_out, ", ")));
+    terminal.labeled("  unjudged  ", fmt::format("{}", fmt::join(left_out, ", ")));
   } else if (!left_out.empty()) {
     terminal.paragraph(fmt::format("{} more {} judged in the simulator only.", left_out.size(),
                                    left_out.size() == 1 ? "is" : "are"));

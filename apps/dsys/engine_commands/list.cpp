@@ -31,7 +31,7 @@ void print_section(std::string_view head, terminal::Terminal& terminal) {
 void print_set_aside(std::string_view head, const ByReason& all, terminal::Terminal& terminal) {
   if (!all.empty()) print_section(head, terminal);
   for (const auto& [why, names] : all) {
-    terminal.labelled("  - ", fmt::format("{}: {}", fmt::join(names, ", "), why));
+    terminal.labeled("  - ", fmt::format("{}: {}", fmt::join(names, ", "), why));
   }
 }
 
@@ -43,7 +43,7 @@ void print_scenarios(const Offer& offer, terminal::Terminal& terminal) {
       aside[why].push_back(one.name);
       continue;
     }
-    terminal.labelled(fmt::format("  {:<18} {:>5}  ", one.name, to_string(one.length)), one.title);
+    terminal.labeled(fmt::format("  {:<18} {:>5}  ", one.name, to_string(one.length)), one.title);
   }
   print_set_aside("Not played", aside, terminal);
 }

@@ -15,18 +15,18 @@ constexpr std::size_t long_story = 24;  // lines
 constexpr std::size_t often = 3;
 constexpr std::size_t last_lines = 4;
 
-void Story::tell(const narration::Beat& beat) {
-  if (beat.entry.kind == EventKind::fault) told_.clear();
-  std::string shape = beat.entry.fields;
+void Story::tell(const narration::StoryEntry& story_entry) {
+  if (story_entry.entry.kind == EventKind::fault) told_.clear();
+  std::string shape = story_entry.entry.fields;
   std::erase_if(shape, is_digit);
   if (++told_[shape] > often && lines_ >= long_story) {
     ++held_;
-    last_held_.push_back(beat);
+    last_held_.push_back(story_entry);
     if (last_held_.size() > last_lines) last_held_.pop_front();
     return;
   }
   tell_held(held_ == 1 ? 1 : 0);
-  narration::print_story({&beat, 1}, 1, lanes_, terminal_);
+  narration::print_story({&story_entry, 1}, 1, lanes_, terminal_);
   ++lines_;
 }
 

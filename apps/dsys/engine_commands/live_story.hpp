@@ -18,7 +18,7 @@ class Story {
   Story(std::optional<narration::Lanes>& lanes, terminal::Terminal& terminal)
       : lanes_(lanes), terminal_(terminal) {}
 
-  void tell(const narration::Beat& beat);
+  void tell(const narration::StoryEntry& story_entry);
 
   // Its last lines are told, whatever they repeat: a verdict may be about them.
   void end();
@@ -31,7 +31,7 @@ class Story {
   std::size_t lines_ = 0;
   std::map<std::string, std::size_t> told_;  // how often, without its numbers
   std::size_t held_ = 0;
-  std::deque<narration::Beat> last_held_;
+  std::deque<narration::StoryEntry> last_held_;
 };
 
 }  // namespace dsys::engines

@@ -39,14 +39,14 @@ class Teller final : public Observer {
   void observe(const Event& event) override {
     arrows_.see(event);
     if (!trace::belongs_to(narration::detail_of(telling_.form), event.kind)) return;
-    const narration::Beat beat{trace::entry_of(event), arrows_.take(event)};
+    const narration::StoryEntry story_entry{trace::entry_of(event), arrows_.take(event)};
     bar_.hide();
     if (telling_.form == narration::TraceForm::story) {
-      story_.tell(beat);
+      story_.tell(story_entry);
     } else if (lanes_) {
-      lanes_->print(beat);
+      lanes_->print(story_entry);
     } else {
-      narration::print_trace({&beat.entry, 1}, trace::Detail::all, terminal_);
+      narration::print_trace({&story_entry.entry, 1}, trace::Detail::all, terminal_);
     }
     terminal_.flush();
   }

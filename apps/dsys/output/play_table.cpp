@@ -120,7 +120,7 @@ bool PlayTable::choose(const std::string& word) {
 
 std::vector<std::string> PlayTable::hear(const std::string& word) {
   if (word == "?") return game_.fears();
-  if (word == "s") return visualizer::holdings_of(game_.film());
+  if (word == "s") return visualizer::node_states_of(game_.recording());
   if (word == "h") return {game_.hint()};
   if (word == "q") {
     has_ended_ = true;
@@ -161,11 +161,11 @@ std::string PlayTable::task() const {
 std::string PlayTable::outcome() const {
   const std::string moves = counted(game_.chosen().size(), "move");
   const std::string par = game_.par() == 0 ? "" : fmt::format("; par is {}", game_.par());
-  if (const auto& failure = game_.film().failure) {
+  if (const auto& failure = game_.recording().failure) {
     return fmt::format("The game ends after {}: the program of {} has failed.", moves,
                        failure->node);
   }
-  if (game_.film().is_broken) return fmt::format("You broke it in {}{}.", moves, par);
+  if (game_.recording().is_broken) return fmt::format("You broke it in {}{}.", moves, par);
   return fmt::format("No broken guarantee has shown after {}{}{}.", moves,
                      game_.choices().empty() ? ", and nothing more can happen" : "", par);
 }
@@ -175,26 +175,27 @@ std::string PlayTable::command() const {
                      game_.chosen().empty() ? "" : " --choices ", fmt::join(game_.chosen(), ","));
 }
 
-visualizer::Album PlayTable::album() const {
+visualizer::Page PlayTable::page() const {
   const properties::Flaw* const flaw = setting_.implementation.flaw;
-  visualizer::Sight sight{
+  visualizer::RunView view{
       .title =
           fmt::format("{}: {}", setting_.problem.title, flaw != nullptr ? flaw->id : search().name),
       .about = fmt::format("{} The opening: {}. {}", task(), search().title, how_it_is_judged),
       .command = command(),
-      .films = {game_.film()}};
+      .recordings = {game_.recording()}};
   if (setting_.implementation.word() != "reference") {
-    sight.films = visualizer::films_of_path(setting_.problem, players_of(setting_), game_.steps(),
-                                            visualizer::tab_name(setting_.implementation));
+    view.recordings =
+        visualizer::recordings_of_path(setting_.problem, players_of(setting_), game_.steps(),
+                                       visualizer::tab_name(setting_.implementation));
   }
   if (const auto& mistake = game_.mistake()) {
-    visualizer::Film& film = sight.films[0];
-    film.frames[mistake->frame].is_told = film.frames[mistake->frame].matters = true;
-    film.remarks.insert(film.remarks.begin(), *mistake);
+    visualizer::Recording& recording = view.recordings[0];
+    recording.frames[mistake->frame].is_told = recording.frames[mistake->frame].matters = true;
+    recording.remarks.insert(recording.remarks.begin(), *mistake);
   }
-  visualizer::Album album{.title = fmt::format("dsys {} play", setting_.problem.name)};
-  album.sights.push_back(std::move(sight));
-  return album;
+  visualizer::Page page{.title = fmt::format("dsys {} play", setting_.problem.name)};
+  page.views.push_back(std::move(view));
+  return page;
 }
 
 }  // namespace dsys::cli

@@ -27,7 +27,7 @@ struct PlayOptions {
   bool list = false;
   bool web = false;
   bool json = false;
-  visualizer::Pictures pictures;
+  visualizer::DiagramOptions diagrams;
 };
 
 // Where a game is played, and by whom.
@@ -54,7 +54,7 @@ class PlayTable {
   const model_checker::Exploration& search() const {
     return *find_exploration(setting_.problem, setting_.search);
   }
-  const visualizer::Play& game() const { return game_; }
+  const visualizer::PlaySession& game() const { return game_; }
   bool has_ended() const { return has_ended_; }
 
   // A number, u, s, ?, h or q. Gives what is answered; nothing if a move was made or taken back.
@@ -66,13 +66,13 @@ class PlayTable {
   std::string task() const;     // what the game is about
   std::string outcome() const;  // how it stands, in a sentence
   std::string command() const;  // that plays up to here again
-  visualizer::Album album() const;
+  visualizer::Page page() const;
 
  private:
   bool choose(const std::string& word);
 
   Setting setting_;
-  visualizer::Play game_;
+  visualizer::PlaySession game_;
   bool has_ended_ = false;
 };
 

@@ -49,19 +49,19 @@ int list_problem(const problem::Problem& problem, bool json, terminal::Terminal&
   terminal.paragraph(problem.question);
   head("Scenarios (dsys " + std::string(problem.name) + " demo --scenario NAME)");
   for (const simulator::Scenario& one : problem.scenarios) {
-    terminal.labelled(fmt::format("  {:<9} {:<16} ", one.id, one.name), one.title);
+    terminal.labeled(fmt::format("  {:<9} {:<16} ", one.id, one.name), one.title);
   }
   head("Properties");
   for (const properties::Property& property : problem.properties) {
     const properties::PropertyText& one = property.text;
-    terminal.labelled(fmt::format("  {:<8} ", one.id),
-                      fmt::format("{}: {}", one.name, one.sentence));
+    terminal.labeled(fmt::format("  {:<8} ", one.id),
+                     fmt::format("{}: {}", one.name, one.sentence));
   }
   if (!problem.alternatives.empty()) {
     head(fmt::format("Alternatives (dsys {} demo {} NAME)", problem.name,
                      problem.alternatives_flag));
     for (const problem::Alternative& one : problem.alternatives) {
-      terminal.labelled(fmt::format("  {:<8} ", one.name), one.title);
+      terminal.labeled(fmt::format("  {:<8} ", one.name), one.title);
     }
   }
   head(fmt::format("Flaws (dsys {} break NAME)", problem.name));

@@ -187,17 +187,17 @@ void print_replayed(const problem::Problem& problem, const Replayed& replayed,
 
 }  // namespace
 
-visualizer::Sight sight_of_replay(const problem::Problem& problem, const ReplayOptions& options) {
+visualizer::RunView view_of_replay(const problem::Problem& problem, const ReplayOptions& options) {
   const Replayed replayed = replayed_as_asked(problem, options);
-  visualizer::Sight sight =
-      visualizer::sight_of_path(problem, replayed.implementation,
-                                {.exploration = std::string(replayed.exploration.name),
-                                 .prefix = replayed.exploration.prefix_text()},
-                                replayed.path.steps);
-  sight.command =
+  visualizer::RunView view =
+      visualizer::view_of_path(problem, replayed.implementation,
+                               {.exploration = std::string(replayed.exploration.name),
+                                .prefix = replayed.exploration.prefix_text()},
+                               replayed.path.steps);
+  view.command =
       fmt::format("dsys {} demo --replay {} --impl {}", problem.name, shell_quote(options.file),
                   shell_quote(replayed.implementation.word()));
-  return sight;
+  return view;
 }
 
 int replay(const problem::Problem& problem, const ReplayOptions& options,

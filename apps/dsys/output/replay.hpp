@@ -19,6 +19,6 @@ struct ReplayOptions {
 int replay(const problem::Problem& problem, const ReplayOptions& options,
            terminal::Terminal& terminal);
 
-visualizer::Sight sight_of_replay(const problem::Problem& problem, const ReplayOptions& options);
+visualizer::RunView view_of_replay(const problem::Problem& problem, const ReplayOptions& options);
 
 }  // namespace dsys::cli

@@ -159,17 +159,17 @@ std::vector<std::string_view> flaws_that_break(const problem::Problem& problem,
 // `along`: what the same students have lost too, most often by the same mistake.
 void print_mistake(const GradedClass& all, const SharedMistake& mistake,
                    const std::vector<std::string>& along, terminal::Terminal& terminal) {
-  terminal.labelled(
+  terminal.labeled(
       terminal.styled(terminal::Style::bad,
                       fmt::format("  {} of {} ", mistake.students.size(), all.marks.size())),
       fmt::format("lost points in {}: {}", fmt::join(mistake.groups, ", "), mistake.cause));
-  if (!mistake.guarantee.empty()) terminal.labelled("    Rule: ", mistake.guarantee);
-  if (!along.empty()) terminal.labelled("    Also: ", some_of(along));
-  terminal.labelled("    Who:  ", some_of(mistake.students));
+  if (!mistake.guarantee.empty()) terminal.labeled("    Rule: ", mistake.guarantee);
+  if (!along.empty()) terminal.labeled("    Also: ", some_of(along));
+  terminal.labeled("    Who:  ", some_of(mistake.students));
   const std::vector<std::string_view> flaws = flaws_that_break(*all.problem, mistake.property);
   if (flaws.empty()) return;
-  terminal.labelled("    Show: ",
-                    fmt::format("dsys {} break {}", all.problem->name, fmt::join(flaws, ", or ")));
+  terminal.labeled("    Show: ",
+                   fmt::format("dsys {} break {}", all.problem->name, fmt::join(flaws, ", or ")));
 }
 
 void print_passes(const GradedClass& all, terminal::Terminal& terminal) {
@@ -245,7 +245,7 @@ void print_class_head(const GradedClass& all, terminal::Terminal& terminal) {
       terminal::Style::strong,
       fmt::format("{}: {}", all.problem->title, counted(all.roster.students.size(), "student"))));
   terminal.line(fmt::format("Sandbox: {}", sandbox_name(all.sandbox_kind)));
-  if (!all.roster.left_out.empty()) terminal.labelled("Left out: ", some_of(all.roster.left_out));
+  if (!all.roster.left_out.empty()) terminal.labeled("Left out: ", some_of(all.roster.left_out));
   terminal.line();
   terminal.line(terminal.styled(terminal::Style::faint,
                                 student_column(all, "student") + "  points  stage  first loss"));

@@ -115,11 +115,11 @@ class Wording {
                      std::optional<std::size_t> place = std::nullopt) const {
     if (!is_list_) return values.empty() ? "nothing" : value(values.back());
     constexpr std::size_t whole_up_to = 12;
-    constexpr std::size_t neighbours = 4;
+    constexpr std::size_t neighbors = 4;
     const bool is_short = values.size() <= whole_up_to;
-    const std::size_t centre = place.value_or(values.size());
-    const std::size_t begin = is_short || centre < neighbours ? 0 : centre - neighbours;
-    const std::size_t end = is_short ? values.size() : std::min(values.size(), centre + neighbours);
+    const std::size_t center = place.value_or(values.size());
+    const std::size_t begin = is_short || center < neighbors ? 0 : center - neighbors;
+    const std::size_t end = is_short ? values.size() : std::min(values.size(), center + neighbors);
     std::string text = begin > 0 ? "[..." : "[";
     for (std::size_t i = begin; i < end; ++i) text += (text == "[" ? "" : " ") + value(values[i]);
     return text + (end < values.size() ? " ...]" : "]");

@@ -119,7 +119,7 @@ void TransactionChecker::print_finding(const Finding& finding, Terminal& termina
   const std::vector<std::string> reasons = reasons_of(finding);
   for (std::size_t i = 0; i < reasons.size(); ++i) {
     const bool is_deduction = i + finding.deductions.size() >= reasons.size();
-    is_deduction ? terminal.labelled("  - ", reasons[i]) : terminal.paragraph(reasons[i], 2);
+    is_deduction ? terminal.labeled("  - ", reasons[i]) : terminal.paragraph(reasons[i], 2);
   }
   if (finding.anomaly == Anomaly::g1a) {
     terminal.paragraph(

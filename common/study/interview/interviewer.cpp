@@ -90,7 +90,7 @@ std::vector<Mark*> still_open(Exchange& exchange, Level level) {
 
 class Interviewer {
  public:
-  Interviewer(const Problem& problem, const Guide& guide, const Setting& setting,
+  Interviewer(const Problem& problem, const Guide& guide, const InterviewSettings& setting,
               Candidate& candidate, const Voice& voice)
       : problem_(problem), guide_(guide), setting_(setting), candidate_(candidate), voice_(voice) {}
 
@@ -385,7 +385,7 @@ class Interviewer {
 
   const Problem& problem_;
   const Guide& guide_;
-  const Setting& setting_;
+  const InterviewSettings& setting_;
   Candidate& candidate_;
   const Voice& voice_;
   PlayedPart part_;  // that is being played
@@ -393,7 +393,7 @@ class Interviewer {
 
 }  // namespace
 
-Record hold_interview(const Problem& problem, const Guide& guide, const Setting& setting,
+Record hold_interview(const Problem& problem, const Guide& guide, const InterviewSettings& setting,
                       Candidate& candidate, const Voice& voice) {
   return Interviewer(problem, guide, setting, candidate, voice).hold();
 }

@@ -11,7 +11,7 @@
 
 namespace dsys::interview {
 
-struct Setting {
+struct InterviewSettings {
   Level level = Level::senior;
   const PartForm* only = nullptr;  // null: all parts
   study::PartResults earlier{};    // a part that has been played goes on with its next question
@@ -19,7 +19,7 @@ struct Setting {
 };
 
 // Until its end, or until the candidate ends it. The record points into the guide.
-Record hold_interview(const Problem& problem, const Guide& guide, const Setting& setting,
+Record hold_interview(const Problem& problem, const Guide& guide, const InterviewSettings& setting,
                       Candidate& candidate, const Voice& voice);
 
 }  // namespace dsys::interview

@@ -20,7 +20,7 @@ Puzzle puzzle_of(const Guide& guide, const Question& question, const Problem& pr
                 .mistake = told->mistake + 1,
                 .wrong = told->wrong,
                 .command = fmt::format("dsys {} break {}", problem.name, question.trace)};
-  for (const narration::Step& step : told->steps) {
+  for (const narration::StoryStep& step : told->steps) {
     const trace::Entry& note = step.note;
     const std::string when =
         told->search != nullptr ? "" : fmt::format("{:>5}ms  ", note.time / 1ms);

@@ -26,15 +26,15 @@ using Actions = std::vector<Action>;
 
 // What a film has of one move.
 struct Take {
-  const Film& film;
+  const Recording& recording;
   Time time;
 
   Actions of_kinds(const std::vector<EventKind>& kinds) const {
     Actions actions;
-    for (std::size_t i = 0; i < film.frames.size(); ++i) {
-      const trace::Entry& entry = film.frames[i].entry;
+    for (std::size_t i = 0; i < recording.frames.size(); ++i) {
+      const trace::Entry& entry = recording.frames[i].entry;
       if (entry.time != time || std::count(kinds.begin(), kinds.end(), entry.kind) == 0) continue;
-      actions.push_back({i, entry.node, film.frames[i].sentence});
+      actions.push_back({i, entry.node, recording.frames[i].sentence});
     }
     return actions;
   }
@@ -42,8 +42,8 @@ struct Take {
   Actions changes() const {
     constexpr std::size_t text_max = 40;
     Actions actions;
-    for (const Change& one : film.changes) {
-      const trace::Entry& entry = film.frames[one.frame].entry;
+    for (const Change& one : recording.changes) {
+      const trace::Entry& entry = recording.frames[one.frame].entry;
       if (entry.time != time) continue;
       actions.push_back({one.frame, entry.node,
                          one.text.size() > text_max
@@ -59,10 +59,10 @@ struct Take {
     Actions actions = of_kinds({EventKind::send});
     const Actions others = other.of_kinds({EventKind::send});
     for (Action& action : actions) {
-      const trace::Entry& sent = film.frames[action.frame].entry;
+      const trace::Entry& sent = recording.frames[action.frame].entry;
       std::optional<std::string> fewest;
       for (const Action& one : others) {
-        const trace::Entry& twin = other.film.frames[one.frame].entry;
+        const trace::Entry& twin = other.recording.frames[one.frame].entry;
         if (twin.node != sent.node || twin.peer != sent.peer || twin.type != sent.type) continue;
         std::string own = words_not_in(sent.fields, twin.fields);
         if (!fewest || own.size() < fewest->size()) fewest = std::move(own);
@@ -98,7 +98,7 @@ Actions without(Actions actions, const Actions& others) {
 
 // The frame at which the node of a deed that is missing would have done it.
 std::size_t frame_for(const Take& take, const Action& missing) {
-  const std::vector<Frame>& frames = take.film.frames;
+  const std::vector<Frame>& frames = take.recording.frames;
   std::size_t place = 0;
   for (std::size_t i = 0; i < frames.size() && frames[i].entry.time <= take.time; ++i) {
     const bool may_be = i <= missing.frame || frames[place].entry.time < take.time;
@@ -107,17 +107,18 @@ std::size_t frame_for(const Take& take, const Action& missing) {
   return place;
 }
 
-std::optional<Parting> difference(const Take& take, const Actions& own, const Actions& reference) {
+std::optional<Divergence> difference(const Take& take, const Actions& own,
+                                     const Actions& reference) {
   if (own == reference) return std::nullopt;
   const Actions extra = without(own, reference);
   const Actions missing = without(reference, own);
   if (extra.empty() && missing.empty()) {
     const auto [first, theirs] = std::mismatch(own.begin(), own.end(), reference.begin());
-    return Parting{first->frame, fmt::format("{} {}; before that, the reference {}", first->node,
-                                             first->text, theirs->text)};
+    return Divergence{first->frame, fmt::format("{} {}; before that, the reference {}", first->node,
+                                                first->text, theirs->text)};
   }
   if (extra.empty()) {
-    return Parting{
+    return Divergence{
         frame_for(take, missing[0]),
         fmt::format("{} leaves something out; the reference {}", missing[0].node, missing[0].text)};
   }
@@ -127,15 +128,15 @@ std::optional<Parting> difference(const Take& take, const Actions& own, const Ac
   const std::string other = instead == missing.end()       ? "would not"
                             : instead->text == action.text ? "does so in another way"
                                                            : "instead " + instead->text;
-  return Parting{action.frame,
-                 fmt::format("{} {}; the reference {}", action.node, action.text, other)};
+  return Divergence{action.frame,
+                    fmt::format("{} {}; the reference {}", action.node, action.text, other)};
 }
 
 }  // namespace
 
 // What is easiest to understand is compared first.
-std::optional<Parting> parting_in(const Film& own, const Film& reference, std::size_t move,
-                                  Compared compared) {
+std::optional<Divergence> divergence_in(const Recording& own, const Recording& reference,
+                                        std::size_t move, Compared compared) {
   const Take ours{own, 1ms * static_cast<long>(move)};
   const Take theirs{reference, ours.time};
   const auto among = [&](const std::vector<EventKind>& kinds) {
@@ -143,7 +144,7 @@ std::optional<Parting> parting_in(const Film& own, const Film& reference, std::s
   };
   const std::vector actions{EventKind::send, EventKind::write, EventKind::sync, EventKind::emit};
   if (compared == Compared::actions) return among(actions);
-  std::optional<Parting> found;
+  std::optional<Divergence> found;
   if (compared == Compared::everything) {
     found = among({EventKind::note, EventKind::send, EventKind::emit});
     if (!found) found = among(actions);

@@ -13,13 +13,13 @@ namespace dsys::visualizer {
 // A program has words, timers and fields of its own choosing: only its deeds can be compared.
 enum class Compared : std::uint8_t { messages, actions, everything };
 
-struct Parting {
+struct Divergence {
   std::size_t frame = 0;  // of the first film
   std::string sentence;   // "n1 commits up to index 2; the reference would not"
 };
 
 // Within one move of two films of ways; 0 is the opening.
-std::optional<Parting> parting_in(const Film& own, const Film& reference, std::size_t move,
-                                  Compared compared);
+std::optional<Divergence> divergence_in(const Recording& own, const Recording& reference,
+                                        std::size_t move, Compared compared);
 
 }  // namespace dsys::visualizer

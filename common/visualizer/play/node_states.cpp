@@ -75,17 +75,17 @@ void add_block(const Holder& holder, std::vector<std::string>& lines) {
 
 }  // namespace
 
-std::vector<std::string> holdings_of(const Film& film) {
+std::vector<std::string> node_states_of(const Recording& recording) {
   std::map<NodeId, Holder> holders;
-  for (const Frame& one : film.frames) {
+  for (const Frame& one : recording.frames) {
     const EventKind kind = one.entry.kind;
     const bool falls = kind == EventKind::crash || kind == EventKind::power_loss;
     if (falls || kind == EventKind::start || kind == EventKind::restart) {
       holders[one.entry.node].is_down = falls;
     }
   }
-  for (const Change& change : film.changes) {
-    std::vector<Change>& fields = holders[film.frames[change.frame].entry.node].fields;
+  for (const Change& change : recording.changes) {
+    std::vector<Change>& fields = holders[recording.frames[change.frame].entry.node].fields;
     const auto known = std::find_if(fields.begin(), fields.end(),
                                     [&](const Change& one) { return one.name == change.name; });
     (known == fields.end() ? fields.emplace_back() : *known) = change;

@@ -89,44 +89,44 @@ std::string at_move(std::size_t move) {
 
 }  // namespace
 
-Play::Play(const problem::Problem& problem, const problem::ExploreRequest& players,
-           std::string name, std::vector<std::string> shortest)
+PlaySession::PlaySession(const problem::Problem& problem, const problem::ExploreRequest& players,
+                         std::string name, std::vector<std::string> shortest)
     : problem_(problem),
       players_(players),
       name_(std::move(name)),
       shortest_(std::move(shortest)),
-      filmed_(problem, players) {
+      recorded_(problem, players) {
   look();
 }
 
-std::vector<std::string> Play::steps() const {
+std::vector<std::string> PlaySession::steps() const {
   std::vector<std::string> steps;
   steps.reserve(schedule_.size());
   for (const problem::Move& one : schedule_) steps.push_back(one.json);
   return steps;
 }
 
-void Play::choose(std::size_t number) {
+void PlaySession::choose(std::size_t number) {
   schedule_.push_back(choices_.at(number - 1).move);
   chosen_.push_back(number);
   look();
 }
 
-void Play::take_back() {
+void PlaySession::take_back() {
   schedule_.pop_back();
   chosen_.pop_back();
   look();
 }
 
 // A message to a node that is down is lost at no cost.
-bool Play::is_within_bounds(const problem::Moves& schedule) {
+bool PlaySession::is_within_bounds(const problem::Moves& schedule) {
   model_checker::FaultBounds used;
   std::map<std::string, unsigned> timers;
   for (const problem::Move& one : schedule) {
     if (one.step.kind == StepKind::duplicate) ++used.duplicates;
     if (one.step.kind == StepKind::wait) ++used.waits;
   }
-  const problem::Path path = filmed_.game().told(schedule);
+  const problem::Path path = recorded_.game().told(schedule);
   for (const trace::Entry& one : path.entries) {
     if (one.time == 0ms) continue;  // the opening
     if (one.kind == EventKind::crash) ++used.crashes;
@@ -145,12 +145,12 @@ bool Play::is_within_bounds(const problem::Moves& schedule) {
                      });
 }
 
-void Play::look() {
-  film_ = filmed_.film_of(schedule_, name_);
+void PlaySession::look() {
+  recording_ = recorded_.recording_of(schedule_, name_);
   choices_.clear();
   mistake_.reset();
-  if (film_.is_broken) return find_mistake();
-  problem::Moves moves = filmed_.game().moves_behind(schedule_);
+  if (recording_.is_broken) return find_mistake();
+  problem::Moves moves = recorded_.game().moves_behind(schedule_);
   std::sort(moves.begin(), moves.end(),
             [](const auto& one, const auto& other) { return rank_of(one) < rank_of(other); });
   for (const problem::Move& one : moves) {
@@ -163,13 +163,13 @@ void Play::look() {
 }
 
 // Which of its ways an event goes is seen only by trying it.
-std::string Play::sentence_for(const problem::Move& move) {
-  std::string sentence = plain_sentence(filmed_.phrases(), move.step);
+std::string PlaySession::sentence_for(const problem::Move& move) {
+  std::string sentence = plain_sentence(recorded_.phrases(), move.step);
   if (move.step.variant == 0) return sentence;
   problem::Moves schedule = schedule_;
   schedule.push_back(move);
   std::size_t syncs = 0;
-  const problem::Path path = filmed_.game().told(schedule);
+  const problem::Path path = recorded_.game().told(schedule);
   for (const trace::Entry& one : path.entries) {
     if (one.time != 1ms * static_cast<long>(schedule.size())) continue;
     if (one.kind == EventKind::sync) ++syncs;
@@ -182,7 +182,7 @@ std::string Play::sentence_for(const problem::Move& move) {
 }
 
 // As far as the other game can go it.
-problem::Moves Play::way_in(FilmedGame& other) const {
+problem::Moves PlaySession::way_in(RecordedGame& other) const {
   problem::Moves schedule;
   for (const problem::Move& one : schedule_) {
     if (!other.game().extend(schedule, one.json)) break;
@@ -190,36 +190,38 @@ problem::Moves Play::way_in(FilmedGame& other) const {
   return schedule;
 }
 
-void Play::find_mistake() {
+void PlaySession::find_mistake() {
   if (!players_.variant) return;
-  FilmedGame reference(problem_, {.exploration = players_.exploration});
+  RecordedGame reference(problem_, {.exploration = players_.exploration});
   const problem::Moves schedule = way_in(reference);
-  const Film theirs = reference.film_of(schedule, {});
+  const Recording theirs = reference.recording_of(schedule, {});
   for (std::size_t tried = 1; tried <= schedule.size() + 1 && !mistake_; ++tried) {
     const std::size_t move = tried > schedule.size() ? 0 : tried;  // the opening comes last
-    const auto parting = parting_in(film_, theirs, move, Compared::everything);
-    if (!parting) continue;
-    mistake_ = {parting->frame, Tone::mistake,
-                fmt::format("The mistake shows {}: {}.", at_move(move), parting->sentence)};
+    const auto divergence = divergence_in(recording_, theirs, move, Compared::everything);
+    if (!divergence) continue;
+    mistake_ = {divergence->frame, Tone::mistake,
+                fmt::format("The mistake shows {}: {}.", at_move(move), divergence->sentence)};
   }
 }
 
 // The reference has `taken` moves, and cannot take the next. If that is of a message, it has not
 // sent it; else the last difference before it is told.
-std::string Play::where_reference_left(const Film& reference, std::size_t taken) const {
-  std::optional<Parting> parting;
+std::string PlaySession::where_reference_left(const Recording& reference, std::size_t taken) const {
+  std::optional<Divergence> divergence;
   std::size_t move = 0;
-  for (const Frame& one : film_.frames) {
-    if (one.entry.time != 1ms * static_cast<long>(taken + 1) || !one.sending || parting) continue;
-    move = static_cast<std::size_t>(film_.frames[*one.sending].entry.time / 1ms);
-    if (move <= taken) parting = parting_in(film_, reference, move, Compared::messages);
+  for (const Frame& one : recording_.frames) {
+    if (one.entry.time != 1ms * static_cast<long>(taken + 1) || !one.sending || divergence)
+      continue;
+    move = static_cast<std::size_t>(recording_.frames[*one.sending].entry.time / 1ms);
+    if (move <= taken) divergence = divergence_in(recording_, reference, move, Compared::messages);
   }
-  for (std::size_t earlier = taken + 1; !parting && earlier > 0;) {
+  for (std::size_t earlier = taken + 1; !divergence && earlier > 0;) {
     move = --earlier;
-    parting = parting_in(film_, reference, move,
-                         players_.program ? Compared::actions : Compared::everything);
+    divergence = divergence_in(recording_, reference, move,
+                               players_.program ? Compared::actions : Compared::everything);
   }
-  const std::string how = parting ? fmt::format(" {}: {}", at_move(move), parting->sentence) : "";
+  const std::string how =
+      divergence ? fmt::format(" {}: {}", at_move(move), divergence->sentence) : "";
   return fmt::format(
       "The reference has gone another way{}. So your move {} cannot happen to it, and from there "
       "on the two cannot be compared.",
@@ -228,32 +230,33 @@ std::string Play::where_reference_left(const Film& reference, std::size_t taken)
 
 // Of the flaw from the reference, which is played; without a flaw, of the reference from whoever
 // is.
-std::vector<std::string> Play::partings_from(const properties::Flaw* flaw) {
+std::vector<std::string> PlaySession::divergences_from(const properties::Flaw* flaw) {
   problem::ExploreRequest request{.exploration = players_.exploration};
   if (flaw != nullptr) request.variant = flaw->id;
-  FilmedGame other(problem_, request);
+  RecordedGame other(problem_, request);
   const problem::Moves others_way = way_in(other);
   if (others_way.size() < schedule_.size()) {
     if (flaw != nullptr) return {};
-    return {where_reference_left(other.film_of(others_way, {}), others_way.size())};
+    return {where_reference_left(other.recording_of(others_way, {}), others_way.size())};
   }
-  std::vector<std::string> partings;
+  std::vector<std::string> divergences;
   for (std::size_t i = 0; i < choices_.size(); ++i) {
     problem::Moves own = schedule_;
     problem::Moves theirs = others_way;
     own.push_back(choices_[i].move);
     if (own.back().step.variant != 0 || !other.game().extend(theirs, own.back().json)) continue;
-    const auto parting = parting_in(filmed_.film_of(own, {}), other.film_of(theirs, {}), own.size(),
-                                    players_.program ? Compared::actions : Compared::everything);
-    if (!parting) continue;
+    const auto divergence =
+        divergence_in(recorded_.recording_of(own, {}), other.recording_of(theirs, {}), own.size(),
+                      players_.program ? Compared::actions : Compared::everything);
+    if (!divergence) continue;
     if (flaw != nullptr)
       return {fmt::format("At choice {}, the flaw {}: {}", i + 1, flaw->id, flaw->story)};
-    partings.push_back(fmt::format("At choice {}, {}.", i + 1, parting->sentence));
+    divergences.push_back(fmt::format("At choice {}, {}.", i + 1, divergence->sentence));
   }
-  return partings;
+  return divergences;
 }
 
-std::vector<std::string> Play::fears() {
+std::vector<std::string> PlaySession::fears() {
   std::vector<std::string> fears;
   for (const std::string_view id : find_exploration(problem_, players_.exploration)->properties) {
     const properties::PropertyText& text = *find_property(problem_, id);
@@ -261,7 +264,7 @@ std::vector<std::string> Play::fears() {
   }
   const std::size_t guarded = fears.size();
   const auto add = [&](const properties::Flaw* flaw) {
-    for (std::string& one : partings_from(flaw)) fears.push_back(std::move(one));
+    for (std::string& one : divergences_from(flaw)) fears.push_back(std::move(one));
   };
   const bool is_reference = !players_.variant && !players_.program;
   if (!is_reference) add(nullptr);
@@ -285,23 +288,23 @@ std::vector<std::string> Play::fears() {
 }
 
 // The first of the shortest way's steps that `way` lacks, if all of them together still break it.
-std::optional<std::string> Play::way_on_from(problem::Moves schedule) {
+std::optional<std::string> PlaySession::way_on_from(problem::Moves schedule) {
   std::vector<std::string> rest = shortest_;
   for (const problem::Move& one : schedule) {
     const auto taken = std::find(rest.begin(), rest.end(), one.json);
     if (taken != rest.end()) rest.erase(taken);
   }
   for (const std::string& step : rest) {
-    if (!filmed_.game().extend(schedule, step)) return std::nullopt;
+    if (!recorded_.game().extend(schedule, step)) return std::nullopt;
   }
-  if (rest.empty() || !filmed_.game().told(schedule).broken || !is_within_bounds(schedule))
+  if (rest.empty() || !recorded_.game().told(schedule).broken || !is_within_bounds(schedule))
     return std::nullopt;
   return rest[0];
 }
 
-std::string Play::hint() {
+std::string PlaySession::hint() {
   if (shortest_.empty()) return "There is a hint only where a flaw is to be broken: --break FLAW.";
-  if (film_.is_broken) return "It is broken already.";
+  if (recording_.is_broken) return "It is broken already.";
   if (const auto step = way_on_from(schedule_)) {
     const auto next = std::find_if(choices_.begin(), choices_.end(),
                                    [&](const Choice& one) { return one.move.json == *step; });

@@ -16,16 +16,16 @@ struct Choice {
   std::string sentence;
 };
 
-class Play {
+class PlaySession {
  public:
   // `shortest` are the steps of a shortest way to a violation, if one is to be found. Like all
   // others here, it throws NodeFailure for nodes that cannot be played.
-  Play(const problem::Problem& problem, const problem::ExploreRequest& players, std::string name,
-       std::vector<std::string> shortest);
+  PlaySession(const problem::Problem& problem, const problem::ExploreRequest& players,
+              std::string name, std::vector<std::string> shortest);
 
   // Numbered from 1, in an order that follows from the state alone. None: the game is over.
   const std::vector<Choice>& choices() const { return choices_; }
-  const Film& film() const { return film_; }
+  const Recording& recording() const { return recording_; }
   const std::vector<std::size_t>& chosen() const { return chosen_; }
   std::vector<std::string> steps() const;  // as JSON
   std::size_t par() const { return shortest_.size(); }
@@ -47,20 +47,20 @@ class Play {
   bool is_within_bounds(const problem::Moves& schedule);
   std::string sentence_for(const problem::Move& move);
   void find_mistake();
-  problem::Moves way_in(FilmedGame& other) const;
-  std::string where_reference_left(const Film& reference, std::size_t taken) const;
-  std::vector<std::string> partings_from(const properties::Flaw* flaw);
+  problem::Moves way_in(RecordedGame& other) const;
+  std::string where_reference_left(const Recording& reference, std::size_t taken) const;
+  std::vector<std::string> divergences_from(const properties::Flaw* flaw);
   std::optional<std::string> way_on_from(problem::Moves schedule);
 
   const problem::Problem& problem_;
   problem::ExploreRequest players_;
   std::string name_;
   std::vector<std::string> shortest_;
-  FilmedGame filmed_;
+  RecordedGame recorded_;
   problem::Moves schedule_;
   std::vector<std::size_t> chosen_;
   std::vector<Choice> choices_;
-  Film film_{};
+  Recording recording_{};
   std::optional<Remark> mistake_{};
 };
 

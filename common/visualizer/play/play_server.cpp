@@ -27,17 +27,17 @@ bool is_same_origin(const net::HttpRequest& request, unsigned port) {
 }
 
 net::HttpResponse route_play_request(const net::HttpRequest& request, unsigned port,
-                                     const Site& site) {
+                                     const Routes& routes) {
   if (!is_same_origin(request, port)) return net::HttpResponse::error("403 Forbidden");
   const std::string route = to_lower(request.method + " " + request.target);
-  if (route == "get /") return {.content_type = "text/html", .body = site.page()};
+  if (route == "get /") return {.content_type = "text/html", .body = routes.page()};
   if (route != "post /play") return net::HttpResponse::error("404 Not Found");
-  return {.content_type = "application/json", .body = site.post(request.body)};
+  return {.content_type = "application/json", .body = routes.post(request.body)};
 }
 
 }  // namespace
 
-void serve(const Site& site, const std::function<void(const std::string& address)>& announce) {
+void serve(const Routes& routes, const std::function<void(const std::string& address)>& announce) {
   // A signal that arrives just before a wait does not interrupt it, so each wait is short.
   constexpr Duration poll_interval = 200ms;
   constexpr Duration send_timeout = 5s;
@@ -49,11 +49,11 @@ void serve(const Site& site, const std::function<void(const std::string& address
   }
   const unsigned port = server->address().port;
   const net::HttpServer::Handler handler = [&](const net::HttpRequest& request) {
-    return route_play_request(request, port, site);
+    return route_play_request(request, port, routes);
   };
   const ScopedSignalFlag interrupt(SIGINT);
   announce(fmt::format("http://127.0.0.1:{}/", port));
-  while (!site.is_done()) {
+  while (!routes.is_done()) {
     if (interrupt.is_set() || !server->serve(handler, poll_interval)) return;
   }
   server->flush(send_timeout);  // the response to the last move

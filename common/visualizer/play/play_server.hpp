@@ -7,7 +7,7 @@
 
 namespace dsys::visualizer {
 
-struct Site {
+struct Routes {
   std::function<std::string()> page;                         // GET /
   std::function<std::string(const std::string& body)> post;  // POST /play: gives JSON
   std::function<bool()> is_done;
@@ -15,6 +15,6 @@ struct Site {
 
 // Calls `announce` with the address, then serves until the site is done or Ctrl-C is pressed.
 // Throws UsageError if nothing can listen.
-void serve(const Site& site, const std::function<void(const std::string& address)>& announce);
+void serve(const Routes& routes, const std::function<void(const std::string& address)>& announce);
 
 }  // namespace dsys::visualizer

@@ -100,15 +100,15 @@ std::size_t place_of(const Exhibit& exhibit, std::string_view name) {
   return static_cast<std::size_t>(member - exhibit.members.begin());
 }
 
-std::string coloured(const Exhibit& exhibit, std::string_view name, const Terminal& terminal) {
-  return terminal::in_own_colour(terminal, place_of(exhibit, name), name);
+std::string colored(const Exhibit& exhibit, std::string_view name, const Terminal& terminal) {
+  return terminal::in_own_color(terminal, place_of(exhibit, name), name);
 }
 
-std::string coloured_letters(std::string_view circle, const Terminal& terminal) {
+std::string colored_letters(std::string_view circle, const Terminal& terminal) {
   std::string out;
   for (const char letter : circle) {
     const std::string text(1, letter);
-    out += letter == '.' ? text : terminal::in_own_colour(terminal, letters.find(letter), text);
+    out += letter == '.' ? text : terminal::in_own_color(terminal, letters.find(letter), text);
   }
   return out;
 }
@@ -133,7 +133,7 @@ void draw_owners(const Exhibit& exhibit, const Ring& ring, std::size_t columns,
     if (found == points.end()) found = points.begin();
     owners += letters[place_of(exhibit, ring.member(found->node).name)];
   }
-  terminal.line(fmt::format("  0% {} 100%", coloured_letters(owners, terminal)));
+  terminal.line(fmt::format("  0% {} 100%", colored_letters(owners, terminal)));
 }
 
 // With few points: the points themselves, and below them the keys.
@@ -149,7 +149,7 @@ void draw_points(const Exhibit& exhibit, const Ring& ring, std::size_t columns,
   for (std::size_t i = 0; i < exhibit.listed.size() && i < 9; ++i) {
     keys[column_of(ring.position(exhibit.listed[i]), columns)] = static_cast<char>('1' + i);
   }
-  terminal.line(fmt::format("  0% {} 100%", coloured_letters(circle, terminal)));
+  terminal.line(fmt::format("  0% {} 100%", colored_letters(circle, terminal)));
   terminal.line(fmt::format("keys {}", keys.substr(0, keys.find_last_not_of(' ') + 1)));
 }
 
@@ -175,8 +175,8 @@ void list_points(const Ring& ring, Terminal& terminal) {
     words.push_back(fmt::format("{} at {:.3f}%", point_text(ring, point), place));
   }
   if (!is_short) words.push_back(fmt::format("... {} in all", with_thousands(points.size())));
-  terminal.labelled(is_short ? "  Its points: " : "  Points: ",
-                    fmt::format("{}", fmt::join(words, ", ")));
+  terminal.labeled(is_short ? "  Its points: " : "  Points: ",
+                   fmt::format("{}", fmt::join(words, ", ")));
 }
 
 // --- Shares ---
@@ -203,9 +203,8 @@ void draw_share(const Exhibit& exhibit, const NodeFigures& node, std::size_t pla
   const std::size_t columns = width_of(terminal) - 48;
   terminal.line(fmt::format(
       "  {}{} {} {:>6} {:>5.2f}x{}",
-      terminal::in_own_colour(terminal, place, fmt::format("{} {:<11}", letter, node.member.name)),
-      points,
-      terminal::in_own_colour(terminal, place, bar(node.share / largest, columns, terminal)),
+      terminal::in_own_color(terminal, place, fmt::format("{} {:<11}", letter, node.member.name)),
+      points, terminal::in_own_color(terminal, place, bar(node.share / largest, columns, terminal)),
       percent(node.share), node.share / node.fair, weight));
 }
 
@@ -232,11 +231,11 @@ void tell_luck(const Luck& luck, Terminal& terminal) {
   const bool is_unlucky = 5 * luck.more_even > 4 * luck.rings;
   const bool is_lucky = 5 * luck.more_even < luck.rings;
   const std::string_view word = is_unlucky ? "unlucky" : is_lucky ? "lucky" : "typical";
-  terminal.labelled("            ",
-                    fmt::format("This ring is {}: of {} with other seeds of the hash, {} {} more "
-                                "even. On average they deviate by {}.",
-                                terminal.styled(Style::strong, word), luck.rings, luck.more_even,
-                                luck.more_even == 1 ? "is" : "are", percent(luck.mean_deviation)));
+  terminal.labeled("            ",
+                   fmt::format("This ring is {}: of {} with other seeds of the hash, {} {} more "
+                               "even. On average they deviate by {}.",
+                               terminal.styled(Style::strong, word), luck.rings, luck.more_even,
+                               luck.more_even == 1 ? "is" : "are", percent(luck.mean_deviation)));
 }
 
 // Measured beside what chance gives.
@@ -245,7 +244,7 @@ void tell_balance(const Exhibit& exhibit, const Figures& figures, Terminal& term
   const bool has_theory = exhibit.algorithm == Algorithm::ring &&
                           std::all_of(exhibit.members.begin(), exhibit.members.end(),
                                       [](const Member& one) { return one.weight == 1; });
-  terminal.labelled(
+  terminal.labeled(
       "  Evenness: ",
       fmt::format(
           "shares deviate by {} of the mean{}; the fullest node has {:.2f} times its share.",
@@ -256,10 +255,10 @@ void tell_balance(const Exhibit& exhibit, const Figures& figures, Terminal& term
   if (exhibit.algorithm != Algorithm::ring) return;
   if (const auto luck = luck_of(exhibit, figures.balance)) tell_luck(*luck, terminal);
   if (!figures.with_one_point) return;
-  terminal.labelled("            ",
-                    fmt::format("With one point each it would be {} and {:.2f} times.",
-                                percent(figures.with_one_point->relative_deviation),
-                                figures.with_one_point->max_over_mean));
+  terminal.labeled("            ",
+                   fmt::format("With one point each it would be {} and {:.2f} times.",
+                               percent(figures.with_one_point->relative_deviation),
+                               figures.with_one_point->max_over_mean));
 }
 
 // --- Lookups ---
@@ -282,16 +281,16 @@ void list_lookups(const Exhibit& exhibit, const Figures& figures, Terminal& term
   for (const Lookup& one : figures.lookups) {
     const std::string key = fmt::format("{:>3} {}", ++number, fitted(one.key, columns, terminal));
     if (!has_ring) {
-      terminal.line(fmt::format("{}  {}", key, coloured(exhibit, one.owner, terminal)));
+      terminal.line(fmt::format("{}  {}", key, colored(exhibit, one.owner, terminal)));
       continue;
     }
     std::vector<NodeName> others = one.replicas;
     others.erase(others.begin());
-    for (NodeName& other : others) other = coloured(exhibit, other, terminal);
-    terminal.labelled(
+    for (NodeName& other : others) other = colored(exhibit, other, terminal);
+    terminal.labeled(
         fmt::format("{} {}   {:<16} {}  ", key, place_text(one.position), one.point,
                     place_text(one.point_position)),
-        fmt::format("{} {}", coloured(exhibit, one.owner, terminal), fmt::join(others, " ")));
+        fmt::format("{} {}", colored(exhibit, one.owner, terminal), fmt::join(others, " ")));
   }
 }
 
@@ -325,7 +324,7 @@ void tell_counts(const Exhibit& exhibit, const KeyCounts& counts, Terminal& term
         static_cast<double>(one.times) / static_cast<double>(exhibit.measured.size());
     terminal.line(fmt::format("  {:>10} {:>6}  {} {}", with_thousands(one.times), percent(share),
                               fitted(one.key, width_of(terminal) - 36, terminal),
-                              coloured(exhibit, one.owner, terminal)));
+                              colored(exhibit, one.owner, terminal)));
   }
 }
 
@@ -362,11 +361,11 @@ void tell_change(const ChangeFigures& change, const Exhibit& exhibit, Terminal& 
       exhibit.algorithm == Algorithm::modulo
           ? ""
           : fmt::format(", hash mod N {}", terminal.styled(Style::bad, percent(change.modulo)));
-  terminal.labelled(
+  terminal.labeled(
       fmt::format("  {:<8} {:<7} ", change.node, change.joins ? "joins:" : "leaves:"),
       fmt::format("{} of the keys move ({} {}{})", terminal.styled(Style::good, percent(share)),
                   change.joins ? "fair share" : "its own", percent(change.least), by_modulo));
-  terminal.labelled("      ", routes_text(change));
+  terminal.labeled("      ", routes_text(change));
 }
 
 void tell_changes(const Exhibit& exhibit, const Figures& figures, Terminal& terminal) {

@@ -186,10 +186,10 @@ void print_opening(const Question& question, const std::vector<Row>& rows, Termi
   print_picture(question, rows, terminal);
   terminal.paragraph(outcome_text(question, rows.at(1), rows.at(2)));
   terminal.line();
-  terminal.labelled("In theory  ", fmt::format("{} {}", tipping_text(question.incident),
-                                               threshold_text(question)));
+  terminal.labeled("In theory  ",
+                   fmt::format("{} {}", tipping_text(question.incident), threshold_text(question)));
   const bool retries = question.naive.tries > 1 && question.budget_percent > 0;
-  terminal.labelled(
+  terminal.labeled(
       "Protected  ",
       fmt::format(
           "{} Deadlines are passed on, stock's queue is bounded, and orders has a circuit breaker.",
@@ -209,12 +209,12 @@ void print_each(const Question& question, const std::vector<Row>& rows, Terminal
   terminal.paragraph(remedies_text(question.incident, rows));
   terminal.line();
   terminal.paragraph("A storm feeds on two things, and each protection goes after one of them.");
-  terminal.labelled(
+  terminal.labeled(
       "More calls       ",
       fmt::format("Backoff only delays them. A budget allows each layer {} more for every 100; an "
                   "open breaker sends none.",
                   question.budget_percent));
-  terminal.labelled(
+  terminal.labeled(
       "Work for nobody  ",
       fmt::format("With a deadline, stock drops calls whose time is up, but may finish the others "
                   "just too late. With a margin it begins none that has under {} ms left. A short "
@@ -229,16 +229,16 @@ void print_rescue(const Question& question, const std::vector<Row>& rows, Termin
   print_picture(question, rows, terminal);
   terminal.paragraph(remedies_text(question.incident, rows));
   terminal.line();
-  terminal.labelled("Away       ",
-                    fmt::format("New users are refused for {} s, and count as not answered. Like "
-                                "turning retries off, this leaves the old calls in the queue.",
-                                turn_away_seconds));
+  terminal.labeled("Away       ",
+                   fmt::format("New users are refused for {} s, and count as not answered. Like "
+                               "turning retries off, this leaves the old calls in the queue.",
+                               turn_away_seconds));
   const bool apps_retry = question.naive.tries > 1 && question.naive.layers == layers_max;
-  terminal.labelled(
+  terminal.labeled(
       "Restart    ",
       fmt::format("The queue is gone, and every waiting app gets an error.{}",
                   apps_retry ? " Those with a try left call again, all at once." : ""));
-  terminal.labelled("In theory  ", threshold_text(question));
+  terminal.labeled("In theory  ", threshold_text(question));
 }
 
 Json tally_json(const Tally& tally) {

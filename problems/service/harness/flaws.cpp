@@ -181,9 +181,9 @@ void label_each_request(const Input& input, Effects& effects) {
   for (Effect& effect : effects) {
     const auto* const attempted = properties::emitted<Attempted>(effect);
     if (attempted == nullptr || answer == nullptr) continue;
-    Attempted labelled = *attempted;
-    labelled.series += fmt::format("/orders/{}", answer->request);
-    std::get<Emit>(effect).output = ServiceProtocol::Output(labelled).shared();
+    Attempted labeled = *attempted;
+    labeled.series += fmt::format("/orders/{}", answer->request);
+    std::get<Emit>(effect).output = ServiceProtocol::Output(labeled).shared();
   }
 }
 

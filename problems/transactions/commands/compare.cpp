@@ -148,8 +148,8 @@ void print_harms(const std::vector<Column>& columns, Terminal& terminal) {
   print_row("what goes wrong", columns, harm_text, terminal);
   for (const Column& one : columns) {
     for (const Harm& harm : one.violated) {
-      terminal.labelled(fmt::format("  {}: ", terminal.styled(terminal::Style::bad, harm.cell)),
-                        fmt::format("{} {}.", one.title, harm.sentence));
+      terminal.labeled(fmt::format("  {}: ", terminal.styled(terminal::Style::bad, harm.cell)),
+                       fmt::format("{} {}.", one.title, harm.sentence));
     }
   }
 }

@@ -53,7 +53,7 @@ std::vector<const problem::Problem*> interviewed_problems() {
 }
 
 // For the first interview: right or wrong in all that the interviewer judges.
-std::string judgements_for(const problem::Problem& problem, bool are_right) {
+std::string judgments_for(const problem::Problem& problem, bool are_right) {
   const interview::Guide guide = interview::guide_of(problem);
   std::string script;
   for (const interview::Part& part : guide.parts) {
@@ -105,13 +105,13 @@ TEST_CASE("interview: a strong candidate has all points of each problem, and a w
   for (const problem::Problem* const problem : interviewed_problems()) {
     CAPTURE(problem->name);
     const std::string words = std::string(problem->name) + " interview";
-    const Json strong = record_of("say 2:50\nsaid all\n" + judgements_for(*problem, true), words);
+    const Json strong = record_of("say 2:50\nsaid all\n" + judgments_for(*problem, true), words);
     CHECK(strong["parts"].size() == 8);
     CHECK(strong["points"] == strong["of"]);
     CHECK(strong["sounds_like"] == "staff");
     CHECK(strong["remarks"].size() == 1);
     CHECK(strong["next"][0]["what"] == "Build it");
-    const Json weak = record_of("say 0:30\nsaid 1\n" + judgements_for(*problem, false), words);
+    const Json weak = record_of("say 0:30\nsaid 1\n" + judgments_for(*problem, false), words);
     CHECK(weak["finished"] == true);
     CHECK(weak["of"] == strong["of"]);
     CHECK(weak["points"].get<int>() * 3 < weak["of"].get<int>());
@@ -282,7 +282,7 @@ TEST_CASE("interview: the end names a part that was nearly empty, and ticks that
 }
 
 TEST_CASE("interview: who is wrong in all that is judged has no level, whatever is ticked") {
-  const std::string wrong = judgements_for(*interviewed_problems()[0], false);
+  const std::string wrong = judgments_for(*interviewed_problems()[0], false);
   const Json record = record_of("say 2:50\nsaid all\n" + wrong, "lock interview");
   CHECK(record["sounds_like"].is_null());
   CHECK(record["remarks"][0] == "I cannot tell your level.");

@@ -184,21 +184,21 @@ TEST_CASE("lanes: a long story is as short as without them") {
 }
 
 TEST_CASE("screen: each node has a colour of its own, the same in each form") {
-  const auto colours_in = [](const std::string& words) {
+  const auto colors_in = [](const std::string& words) {
     const std::string out = on({.setting = "PAGER= NO_COLOR="}, words).out;
-    std::vector<std::string> colours;
+    std::vector<std::string> colors;
     for (const std::string name : {"mn1", "mn2", "mn3", "mc1"}) {
       const std::size_t end = out.find(name);
       REQUIRE(end != std::string::npos);
       const std::size_t begin = out.rfind('\033', end);
-      colours.push_back(out.substr(begin, end - begin));
+      colors.push_back(out.substr(begin, end - begin));
     }
-    return colours;
+    return colors;
   };
-  const std::vector<std::string> story = colours_in("raft demo");
+  const std::vector<std::string> story = colors_in("raft demo");
   CHECK(std::set(story.begin(), story.end()).size() == 4);
-  CHECK(colours_in("raft demo --lanes") == story);
-  CHECK(colours_in("raft demo --trace messages") == story);
+  CHECK(colors_in("raft demo --lanes") == story);
+  CHECK(colors_in("raft demo --trace messages") == story);
 }
 
 }  // namespace dsys::terminal_test

@@ -20,7 +20,7 @@ std::string answering(const std::string& line) {
   return "read init; echo '{\"effects\":[]}'; while read event; do echo '" + line + "'; done";
 }
 
-problem::Recording run_program(const std::string& words, Duration answer_time = 10s) {
+problem::RunOutput run_program(const std::string& words, Duration answer_time = 10s) {
   const auto node_program = std::make_shared<const node_protocol::NodeProgram>(
       node_protocol::NodeProgram{.command = {.words = words, .directory = {}},
                                  .role = "server",
@@ -43,7 +43,7 @@ void check_failure(const std::string& answer, std::string_view part) {
 }  // namespace
 
 TEST_CASE("a program that answers nothing of use runs, and nothing is seen of what must happen") {
-  const problem::Recording run = run_program(answering(R"({"effects":[]})"));
+  const problem::RunOutput run = run_program(answering(R"({"effects":[]})"));
   CHECK_FALSE(run.result.failure);
   CHECK(std::none_of(run.result.verdicts.begin(), run.result.verdicts.end(),
                      [](const properties::Verdict& one) {
@@ -80,7 +80,7 @@ TEST_CASE("what a program says reaches traces and reports on one line, without e
                       .directory = {}},
           .role = "server",
           .limits = {}});
-  const problem::Recording run = raft::problem().run(
+  const problem::RunOutput run = raft::problem().run(
       {.scenario = "tour", .program = node_program, .record = trace::Detail::story});
   const auto is_told = [](const trace::Entry& one) {
     return one.fields == "\\x1b[31m\\n100 of 100 points";
@@ -149,7 +149,7 @@ TEST_CASE("too many effects in one answer are refused") {
 }
 
 TEST_CASE("endless effects at one instant end the run") {
-  const problem::Recording run = run_program(answering(
+  const problem::RunOutput run = run_program(answering(
       R"({"effects":[{"set_timer":{"timer":{"type":"ElectionTimeout"},"after_ns":0}}]})"));
   CHECK(run.result.run_end.exhausted);
   CHECK_FALSE(run.result.failure);

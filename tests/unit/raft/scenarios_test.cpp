@@ -34,7 +34,7 @@ TEST_CASE("a server with a fast clock is not accused when one that has just rest
 }
 
 TEST_CASE("an old value is told with the write that gave it and the one that replaced it") {
-  const problem::Recording run = problem().run({.scenario = "stale-read",
+  const problem::RunOutput run = problem().run({.scenario = "stale-read",
                                                 .variant = "raft.local-read",
                                                 .properties = {"RF-S8"},
                                                 .options = {.seed = 1}});

@@ -34,7 +34,7 @@ class Folder {
 
 struct Complaints {
   std::vector<std::string> lines;
-  Complain note = [this](const std::string& line) { lines.push_back(line); };
+  WarningHandler note = [this](const std::string& line) { lines.push_back(line); };
 };
 
 void read_section(const std::string& path, const std::string& section) {
