@@ -36,101 +36,102 @@ bool names_problem(std::span<const PlannedProblem> problems, std::string_view wo
 }
 
 // `dsys simulate cache`; but not `dsys distributed lock`.
-bool is_of_named_problem(std::span<const PlannedProblem> problems, const Words& words) {
-  return words.size() > 1 && names_problem(problems, words[1]) &&
-         problem_near(words[0] + words[1]).empty();
+bool is_of_named_problem(std::span<const PlannedProblem> problems, const Args& args) {
+  return args.size() > 1 && names_problem(problems, args[1]) &&
+         problem_near(args[0] + args[1]).empty();
 }
 
 // `dsys simulate`, `dsys break stampede`, `dsys consistent hashing`: the words say which problem
 // is meant. Returns if they do not.
-void refuse_with_problem(std::span<const PlannedProblem> problems, const Words& words) {
-  const std::string second = words.size() > 1 ? words[1] : "";
+void refuse_with_problem(std::span<const PlannedProblem> problems, const Args& args) {
+  const std::string second = args.size() > 1 ? args[1] : "";
   std::vector<std::string> commands;
   for (const PlannedProblem& one : problems) {
     if (one.problem == nullptr) continue;
     const problem::Problem& problem = one.problem();
-    if (find_own_verb(problem, words[0]) != nullptr) {
-      commands.push_back(fmt::format("`dsys {} {}`", one.name, words[0]));
-    } else if ((words[0] == "break" && find_flaw(problem, second) != nullptr) ||
-               (words[0] == "demo" && find_scenario(problem, second) != nullptr)) {
-      commands.push_back(fmt::format("`dsys {} {} {}`", one.name, words[0], shell_quote(second)));
+    if (find_custom_subcommand(problem, args[0]) != nullptr) {
+      commands.push_back(fmt::format("`dsys {} {}`", one.name, args[0]));
+    } else if ((args[0] == "break" && find_flaw(problem, second) != nullptr) ||
+               (args[0] == "demo" && find_scenario(problem, second) != nullptr)) {
+      commands.push_back(fmt::format("`dsys {} {} {}`", one.name, args[0], shell_quote(second)));
     }
   }
   if (!commands.empty()) {
     throw UsageError(
-        fmt::format("{}: say of which problem: {}", words[0], fmt::join(commands, " or ")));
+        fmt::format("{}: say of which problem: {}", args[0], fmt::join(commands, " or ")));
   }
   if (second.empty()) return;
-  const std::string both = words[0] + " " + second;
+  const std::string both = args[0] + " " + second;
   if (find_problem(problems, problem_near(both)) != nullptr) refuse_problem(problems, both);
 }
 
 // `dsys raft demo`, `dsys demo raft`, or `dsys kafka`.
-int command_of_problem(std::span<const PlannedProblem> problems, Words words) {
-  if (!names_problem(problems, words[0]) && !is_of_named_problem(problems, words)) {
-    refuse_with_problem(problems, words);
+int command_of_problem(std::span<const PlannedProblem> problems, Args args) {
+  if (!names_problem(problems, args[0]) && !is_of_named_problem(problems, args)) {
+    refuse_with_problem(problems, args);
   }
-  if (words.size() > 1 && !names_problem(problems, words[0]) && !words[0].starts_with('-')) {
-    const bool is_near = is_verb(words[0]) && !words[1].starts_with('-');
-    if (is_near || names_problem(problems, words[1])) std::swap(words[0], words[1]);
+  if (args.size() > 1 && !names_problem(problems, args[0]) && !args[0].starts_with('-')) {
+    const bool is_near = is_subcommand(args[0]) && !args[1].starts_with('-');
+    if (is_near || names_problem(problems, args[1])) std::swap(args[0], args[1]);
   }
-  const std::optional<Words> meant = command_meant_by(words);
-  if (meant) words = *meant;
-  const PlannedProblem& named = problem_named(problems, words[0]);
-  const int status = problem_command(named.problem(), named.live, {words.begin() + 1, words.end()});
+  const std::optional<Args> meant = command_meant_by(args);
+  if (meant) args = *meant;
+  const PlannedProblem& named = problem_named(problems, args[0]);
+  const int status = problem_command(named.problem(), named.live, {args.begin() + 1, args.end()});
   if (!meant) return status;
   // At the end, where a pager does not push it off the screen.
-  for (std::string& word : words) word = shell_quote(word);
-  terminal::complain(fmt::format("that was `dsys {}`", fmt::join(words, " ")));
+  for (std::string& word : args) word = shell_quote(word);
+  terminal::complain(fmt::format("that was `dsys {}`", fmt::join(args, " ")));
   return status;
 }
 
 // These verbs also stand alone. A folder of a program may have the name of a problem.
-bool is_verb_of_problem(std::span<const PlannedProblem> problems, const Words& words) {
-  if (words.size() < 2) return false;
-  if (words[0] == "interview") return !words[1].starts_with('-');
-  if (!names_problem(problems, words[1])) return false;
+bool is_subcommand_of_problem(std::span<const PlannedProblem> problems, const Args& args) {
+  if (args.size() < 2) return false;
+  if (args[0] == "interview") return !args[1].starts_with('-');
+  if (!names_problem(problems, args[1])) return false;
   std::error_code ignored;
-  return words[0] == "list" || words[0] == "quiz" ||
-         (words[0] == "grade" && !std::filesystem::exists(words[1] + "/dsys.json", ignored));
+  return args[0] == "list" || args[0] == "quiz" ||
+         (args[0] == "grade" && !std::filesystem::exists(args[1] + "/dsys.json", ignored));
 }
 
-int dispatch(std::span<const PlannedProblem> problems, Words words) {
-  if (words.empty()) return list_problems_command(problems, {});
-  if (is_verb_of_problem(problems, words)) return command_of_problem(problems, std::move(words));
-  const VerbWord word(words[0]);
-  words.erase(words.begin());
-  if (word == "list") return list_problems_command(problems, words);
-  if (word == "grade") return grade_folder_command(problems, words);
-  if (word == "progress") return progress_command(problems, words);
-  if (word == "quiz") return mixed_quiz_command(problems, words);
-  if (word == "interview") return drawn_interview_command(problems, words);
-  if (word == "plan") return plan_command(problems, words);
-  if (word == "read" && !words.empty() && VerbWord(words[0]) == "interview") {
-    return read_interview_command({words.begin() + 1, words.end()});
+int dispatch(std::span<const PlannedProblem> problems, Args args) {
+  if (args.empty()) return list_problems_command(problems, {});
+  if (is_subcommand_of_problem(problems, args))
+    return command_of_problem(problems, std::move(args));
+  const SubcommandName word(args[0]);
+  args.erase(args.begin());
+  if (word == "list") return list_problems_command(problems, args);
+  if (word == "grade") return grade_folder_command(problems, args);
+  if (word == "progress") return progress_command(problems, args);
+  if (word == "quiz") return mixed_quiz_command(problems, args);
+  if (word == "interview") return drawn_interview_command(problems, args);
+  if (word == "plan") return plan_command(problems, args);
+  if (word == "read" && !args.empty() && SubcommandName(args[0]) == "interview") {
+    return read_interview_command({args.begin() + 1, args.end()});
   }
-  if (word == "history") return history_command(words);
-  if (word == "doctor") return doctor_command(words);
-  if (word == "completion") return completion_command({problems, dispatch}, words);
-  if (word == "manual") return manual_command({problems, dispatch}, words);
+  if (word == "history") return history_command(args);
+  if (word == "doctor") return doctor_command(args);
+  if (word == "completion") return completion_command({problems, dispatch}, args);
+  if (word == "manual") return manual_command({problems, dispatch}, args);
   if (word == "--json") return list_problems_command(problems, {"--json"});
-  if (word == "--version") throw Answered{fmt::format("dsys {}\n", version())};
-  if (word == "help" && !words.empty() && words[0] == "history") {
+  if (word == "--version") throw EarlyExit{fmt::format("dsys {}\n", version())};
+  if (word == "help" && !args.empty() && args[0] == "history") {
     return history_command({"check", "--help"});
   }
-  if (word == "help" && words.size() == 1 && (words[0] == "completion" || words[0] == "manual")) {
-    return dispatch(problems, {words[0], "--help"});
+  if (word == "help" && args.size() == 1 && (args[0] == "completion" || args[0] == "manual")) {
+    return dispatch(problems, {args[0], "--help"});
   }
   if (word == "--help" || word == "-h" || word == "help")
-    return general_help_command(problems, words);
-  words.insert(words.begin(), word);
-  return command_of_problem(problems, std::move(words));
+    return general_help_command(problems, args);
+  args.insert(args.begin(), word);
+  return command_of_problem(problems, std::move(args));
 }
 
-int answer(std::span<const PlannedProblem> problems, Words words) {
+int answer(std::span<const PlannedProblem> problems, Args args) {
   try {
-    return dispatch(problems, std::move(words));
-  } catch (const Answered& answered) {
+    return dispatch(problems, std::move(args));
+  } catch (const EarlyExit& answered) {
     terminal::Terminal terminal;
     const terminal::Paging paging(terminal);
     terminal.line(terminal::fitted(
@@ -141,9 +142,9 @@ int answer(std::span<const PlannedProblem> problems, Words words) {
 
 }  // namespace
 
-int run_command_line(std::span<const PlannedProblem> problems, Words words) {
+int run_command_line(std::span<const PlannedProblem> problems, Args args) {
   try {
-    return answer(problems, std::move(words));
+    return answer(problems, std::move(args));
   } catch (const UsageError& error) {
     terminal::complain(error.what());
     return exit_usage;

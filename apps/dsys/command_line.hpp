@@ -10,6 +10,6 @@ namespace dsys::cli {
 
 // The words after the program's name. Gives the exit status; complaints go to standard error, one
 // line each.
-int run_command_line(std::span<const PlannedProblem> problems, Words words);
+int run_command_line(std::span<const PlannedProblem> problems, Args args);
 
 }  // namespace dsys::cli

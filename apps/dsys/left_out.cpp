@@ -25,7 +25,7 @@ void remember_arguments(const std::vector<std::string>& arguments) {
 
 void require_left_out(std::string_view name) {
   const char* const builder = std::getenv("DSYS_BUILDER");
-  const bool is_running_command = Inquiry::current() == nullptr;
+  const bool is_running_command = HelpIntrospection::current() == nullptr;
   if (builder != nullptr && is_running_command) {
     std::vector<std::string> command{builder, "--add", std::string(name)};
     for (const std::string& argument : remembered_arguments()) command.push_back(argument);

@@ -31,7 +31,7 @@ void refuse_empty(const CLI::App& app) {
 
 // The error message for an unknown option or an extra argument.
 std::string complaint_of(const CLI::App& app) {
-  const Words stray = app.remaining();
+  const Args stray = app.remaining();
   const auto option = std::find_if(stray.begin(), stray.end(),
                                    [](const std::string& word) { return word.starts_with('-'); });
   if (option == stray.end()) return fmt::format("{} is not expected here", in_quotes(stray.at(0)));
@@ -83,12 +83,12 @@ void define_options(CLI::App& app, const std::vector<Option>& options) {
   for (const Option& option : options) order_exclusions(app, *app.get_option(option.name));
 }
 
-void parse_or_refuse(CLI::App& app, const Words& words) {
+void parse_or_refuse(CLI::App& app, const Args& args) {
   try {
-    app.parse(Words(words.rbegin(), words.rend()));  // CLI11 consumes arguments from the back
+    app.parse(Args(args.rbegin(), args.rend()));  // CLI11 consumes arguments from the back
     refuse_empty(app);
   } catch (const CLI::CallForHelp&) {
-    throw Answered{app.help()};
+    throw EarlyExit{app.help()};
   } catch (const CLI::ParseError& error) {
     std::string complaint = error.what();
     complaint = complaint.substr(0, complaint.find('\n'));
@@ -154,7 +154,7 @@ Option& OptionParser::add_option(std::string_view name, std::string_view placeho
   return added;
 }
 
-Option& OptionParser::add_option(std::string_view name, std::string_view placeholder, Words& target,
+Option& OptionParser::add_option(std::string_view name, std::string_view placeholder, Args& target,
                                  std::string_view help) {
   Option& added = add(name, placeholder, help);
   added.values = &target;
@@ -165,8 +165,8 @@ void OptionParser::footer(std::string_view text) {
   footer_ = text;
 }
 
-void OptionParser::parse(std::string_view command, const Words& words) {
-  if (Inquiry::current() != nullptr) {
+void OptionParser::parse(std::string_view command, const Args& args) {
+  if (HelpIntrospection::current() != nullptr) {
     throw Usage{.command = std::string(command),
                 .description = description_,
                 .footer = footer_,
@@ -175,7 +175,7 @@ void OptionParser::parse(std::string_view command, const Words& words) {
   CLI::App app(description_, std::string(command));
   app.footer(footer_);
   define_options(app, options_);
-  parse_or_refuse(app, words);
+  parse_or_refuse(app, args);
   for (Option& one : options_) one.count = app.count(one.name);
 }
 

@@ -21,10 +21,10 @@ namespace dsys::cli {
 
 constexpr std::uint64_t seed_max = std::numeric_limits<std::uint64_t>::max();
 
-using Words = std::vector<std::string>;
+using Args = std::vector<std::string>;
 
 // Thrown for --help and --version. The caller prints the text and exits successfully.
-struct Answered {
+struct EarlyExit {
   std::string text;
 };
 
@@ -34,7 +34,7 @@ struct Option {
   std::string placeholder;  // the value's name in --help, such as FILE; empty for a flag
   std::string help;
   std::string group;  // the heading in --help; empty: "Options"
-  Words excluded;
+  Args excluded;
   bool is_required = false;
   bool is_variadic = false;
   std::size_t count = 0;  // after parsing: how many times it was given
@@ -42,7 +42,7 @@ struct Option {
   // Where the result goes. At most one is set.
   bool* flag = nullptr;
   std::string* value = nullptr;
-  Words* values = nullptr;
+  Args* values = nullptr;
 
   Option& required();
   Option& variadic();  // a positional list that takes all remaining arguments
@@ -64,15 +64,15 @@ class OptionParser {
   Option& add_option(std::string_view name, std::string_view placeholder, std::string& target,
                      std::string_view help);
   // A repeatable option, which takes one value each time.
-  Option& add_option(std::string_view name, std::string_view placeholder, Words& target,
+  Option& add_option(std::string_view name, std::string_view placeholder, Args& target,
                      std::string_view help);
 
   // Text that --help prints below the options.
   void footer(std::string_view text);
 
-  // Throws UsageError with a one-line message, or Answered for --help. During an Inquiry
+  // Throws UsageError with a one-line message, or EarlyExit for --help. During a HelpIntrospection
   // (usage.hpp), throws the table as a Usage instead of parsing.
-  void parse(std::string_view command, const Words& words);
+  void parse(std::string_view command, const Args& args);
 
   // The option must be in the table.
   Option& option(std::string_view name);

@@ -7,7 +7,7 @@
 
 namespace dsys::cli {
 
-class LiveVerbs;
+class EngineSubcommands;
 
 struct PlannedProblem {
   std::string_view name;
@@ -15,7 +15,7 @@ struct PlannedProblem {
   std::string_view title;
   // Null: not in this program. The first call describes it, which takes a demo's time.
   const problem::Problem& (*problem)() = nullptr;
-  const LiveVerbs* live = nullptr;  // null: it has no engine, or not in this program
+  const EngineSubcommands* live = nullptr;  // null: it has no engine, or not in this program
 };
 
 }  // namespace dsys::cli

@@ -58,27 +58,29 @@ std::string_view problem_with(std::string_view word) {
   return known == nullptr ? std::string_view{} : known->problem;
 }
 
-std::optional<Words> command_meant_by(Words words) {
-  const KnownAs* const known = words.empty() ? nullptr : known_as(words[0]);
+std::optional<Args> command_meant_by(Args args) {
+  const KnownAs* const known = args.empty() ? nullptr : known_as(args[0]);
   if (known == nullptr) return std::nullopt;
-  words[0] = known->problem;
-  const bool asks = words.size() > 1 && (words[1] == "--help" || words[1] == "-h");
-  if (asks) return words;
-  if (words.size() == 1 || words[1].starts_with('-')) words.insert(words.begin() + 1, "demo");
-  const bool names_players = std::any_of(words.begin(), words.end(), [](const std::string& word) {
-    return word.starts_with("--protocol") || word.starts_with("--impl") ||
-           word.starts_with("--exec");
-  });
-  if (!known->protocol.empty() && !names_players && (words[1] == "demo" || words[1] == "check")) {
-    words.insert(words.begin() + 2, {"--protocol", std::string(known->protocol)});
+  args[0] = known->problem;
+  const bool asks = args.size() > 1 && (args[1] == "--help" || args[1] == "-h");
+  if (asks) return args;
+  if (args.size() == 1 || args[1].starts_with('-')) args.insert(args.begin() + 1, "demo");
+  const bool names_implementation =
+      std::any_of(args.begin(), args.end(), [](const std::string& word) {
+        return word.starts_with("--protocol") || word.starts_with("--impl") ||
+               word.starts_with("--exec");
+      });
+  if (!known->protocol.empty() && !names_implementation &&
+      (args[1] == "demo" || args[1] == "check")) {
+    args.insert(args.begin() + 2, {"--protocol", std::string(known->protocol)});
   }
-  return words;
+  return args;
 }
 
 std::string_view problem_near(std::string_view word) {
   const std::string wanted = " " + bare_letters(word) + " ";
-  for (const auto& [problem, words] : subjects) {
-    if (words.find(wanted) != std::string_view::npos) return problem;
+  for (const auto& [problem, args] : subjects) {
+    if (args.find(wanted) != std::string_view::npos) return problem;
   }
   return {};
 }

@@ -13,7 +13,7 @@ std::string_view problem_with(std::string_view word);
 
 // The command that is meant by words which begin with one: `queue demo` for `kafka`, `queue read`
 // for `kafka read`.
-std::optional<Words> command_meant_by(Words words);
+std::optional<Args> command_meant_by(Args args);
 
 // The problem that is nearest to what dsys does not have: raft for paxos. Empty if none is.
 std::string_view problem_near(std::string_view word);

@@ -17,19 +17,20 @@
 namespace dsys::cli {
 namespace {
 
-template <int (*command)(const problem::Problem& problem, const Words& words)>
-int without_engine(const problem::Problem& problem, const LiveVerbs* /*live*/, const Words& words) {
-  EngineWords::refuse(problem, words);
-  return command(problem, words);
+template <int (*command)(const problem::Problem& problem, const Args& args)>
+int without_engine(const problem::Problem& problem, const EngineSubcommands* /*live*/,
+                   const Args& args) {
+  EngineArgs::refuse(problem, args);
+  return command(problem, args);
 }
 
-struct Verb {
+struct Subcommand {
   std::string_view name;
-  int (*command)(const problem::Problem& problem, const LiveVerbs* live, const Words& words);
+  int (*command)(const problem::Problem& problem, const EngineSubcommands* live, const Args& args);
   std::string_view summary;
 };
 
-constexpr std::array<Verb, 13> verbs{
+constexpr std::array<Subcommand, 13> subcommands{
     {{"demo", demo_command, "run a scenario and print its trace (the default)"},
      {"break", break_command, "list the flaws, or run one to its counterexample"},
      {"play", without_engine<play_command>, "be the network: choose what happens next"},
@@ -47,14 +48,14 @@ constexpr std::array<Verb, 13> verbs{
      {"node", without_engine<node_command>, "speak the node protocol: the reference, or a flaw"},
      {"list", list_command, "the scenarios, properties and flaws"}}};
 
-const Verb* verb_named(std::string_view word) {
-  const auto* const found =
-      std::find_if(verbs.begin(), verbs.end(), [&](const Verb& one) { return one.name == word; });
-  return found == verbs.end() ? nullptr : found;
+const Subcommand* subcommand_named(std::string_view word) {
+  const auto* const found = std::find_if(subcommands.begin(), subcommands.end(),
+                                         [&](const Subcommand& one) { return one.name == word; });
+  return found == subcommands.end() ? nullptr : found;
 }
 
 // Says what the word is, if it is anything, and how it is used.
-[[noreturn]] void refuse_verb(const problem::Problem& problem, const std::string& word) {
+[[noreturn]] void refuse_subcommand(const problem::Problem& problem, const std::string& word) {
   if (find_scenario(problem, word) != nullptr) {
     throw UsageError(fmt::format("{}: is a scenario; `dsys {} demo {}` runs it", in_quotes(word),
                                  problem.name, word));
@@ -68,46 +69,48 @@ const Verb* verb_named(std::string_view word) {
     throw UsageError(
         fmt::format("plan: stands first, with the days: `dsys plan 3 {}`", problem.name));
   }
-  std::vector<std::string_view> names = names_of(verbs, &Verb::name);
-  for (const problem::OwnVerb& verb : problem.own_verbs) names.push_back(verb.name);
+  std::vector<std::string_view> names = names_of(subcommands, &Subcommand::name);
+  for (const problem::CustomSubcommand& subcommand : problem.custom_subcommands)
+    names.push_back(subcommand.name);
   throw UsageError(fmt::format("{}: {} has no such verb; {}", in_quotes(word), problem.name,
                                right_name(word, names)));
 }
 
 }  // namespace
 
-bool is_verb(std::string_view word) {
-  return verb_named(word) != nullptr;
+bool is_subcommand(std::string_view word) {
+  return subcommand_named(word) != nullptr;
 }
 
-std::vector<VerbSummary> verb_summaries(const problem::Problem& problem) {
-  std::vector<VerbSummary> all;
-  const auto add = [&](const auto& verb) {
-    all.push_back({std::string(verb.name), std::string(verb.summary)});
+std::vector<SubcommandSummary> subcommand_summaries(const problem::Problem& problem) {
+  std::vector<SubcommandSummary> all;
+  const auto add = [&](const auto& subcommand) {
+    all.push_back({std::string(subcommand.name), std::string(subcommand.summary)});
   };
-  for (const Verb& verb : verbs) add(verb);
-  for (const problem::OwnVerb& verb : problem.own_verbs) add(verb);
+  for (const Subcommand& subcommand : subcommands) add(subcommand);
+  for (const problem::CustomSubcommand& subcommand : problem.custom_subcommands) add(subcommand);
   return all;
 }
 
-int problem_command(const problem::Problem& problem, const LiveVerbs* live, Words words) {
-  const bool names_verb = !words.empty() && !words[0].starts_with('-');
-  const bool asks = !words.empty() && (words[0] == "--help" || words[0] == "-h");
+int problem_command(const problem::Problem& problem, const EngineSubcommands* live, Args args) {
+  const bool names_subcommand = !args.empty() && !args[0].starts_with('-');
+  const bool asks = !args.empty() && (args[0] == "--help" || args[0] == "-h");
   if (asks) return help_command(problem, {});
-  if (!names_verb) return verbless_command(problem, live, words);
-  const std::string word = words[0];
-  words.erase(words.begin());
-  if (word == "help") return help_command(problem, words);
-  return call_verb(problem, live, word, words);
+  if (!names_subcommand) return verbless_command(problem, live, args);
+  const std::string word = args[0];
+  args.erase(args.begin());
+  if (word == "help") return help_command(problem, args);
+  return call_subcommand(problem, live, word, args);
 }
 
-int call_verb(const problem::Problem& problem, const LiveVerbs* live, const std::string& word,
-              const Words& words) {
-  if (const Verb* const verb = verb_named(word)) return verb->command(problem, live, words);
-  if (const problem::OwnVerb* const own = find_own_verb(problem, word)) {
-    return own_verb_command(problem, *own, words);
+int call_subcommand(const problem::Problem& problem, const EngineSubcommands* live,
+                    const std::string& word, const Args& args) {
+  if (const Subcommand* const subcommand = subcommand_named(word))
+    return subcommand->command(problem, live, args);
+  if (const problem::CustomSubcommand* const own = find_custom_subcommand(problem, word)) {
+    return run_custom_subcommand(problem, *own, args);
   }
-  refuse_verb(problem, word);
+  refuse_subcommand(problem, word);
 }
 
 }  // namespace dsys::cli

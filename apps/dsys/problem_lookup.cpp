@@ -49,7 +49,7 @@ std::vector<const problem::Problem*> course_of(std::span<const PlannedProblem> p
 }
 
 void refuse_problem(std::span<const PlannedProblem> problems, const std::string& word) {
-  if (is_verb(word)) {
+  if (is_subcommand(word)) {
     throw UsageError(fmt::format(
         "{0}: say of which problem, as in `dsys raft {0}` (`dsys list` shows all)", word));
   }

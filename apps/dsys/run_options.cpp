@@ -34,7 +34,7 @@ unsigned jobs_of(const std::string& word) {
   return std::min(jobs, node_protocol::runs_at_once_max());
 }
 
-void RunWords::add_to(OptionParser& parser, bool with_seed) {
+void RunArgs::add_to(OptionParser& parser, bool with_seed) {
   if (with_seed) parser.add_option("--seed", "S", seed, "the number that all chance comes from");
   parser.add_option("--nodes", "N", nodes, "how many nodes under test");
   parser.add_option("--length", "TIME", length, "virtual time to run, such as 5s");
@@ -49,7 +49,7 @@ void RunWords::add_to(OptionParser& parser, bool with_seed) {
       "who takes no part: a client such as c1, or a given part such as s1 (repeatable)");
 }
 
-properties::RunOptions RunWords::options() const {
+properties::RunOptions RunArgs::options() const {
   properties::RunOptions run;
   run.seed = parse_integer("--seed", seed, 0, seed_max);
   if (!nodes.empty()) {
@@ -66,7 +66,7 @@ properties::RunOptions RunWords::options() const {
   return run;
 }
 
-std::vector<std::string> RunWords::script_steps() const {
+std::vector<std::string> RunArgs::script_steps() const {
   const bool has_none =
       std::find(script.begin(), script.end(), narration::no_script) != script.end();
   std::error_code ignored;
@@ -84,7 +84,7 @@ std::vector<std::string> RunWords::script_steps() const {
   return {};
 }
 
-Duration RunWords::run_length() const {
+Duration RunArgs::run_length() const {
   constexpr Duration longest = 1h;
   const auto duration = parse_duration(length);
   if (!duration || *duration <= 0ns || *duration > longest) {
@@ -94,39 +94,38 @@ Duration RunWords::run_length() const {
   return *duration;
 }
 
-void EngineWords::add_to(OptionParser& parser, const problem::Problem& problem,
-                         const Words& words) {
-  if (problem.engine.empty()) return refuse(problem, words);
+void EngineArgs::add_to(OptionParser& parser, const problem::Problem& problem, const Args& args) {
+  if (problem.engine.empty()) return refuse(problem, args);
   parser.add_option("--engine", "NAME[:N]", options.engine,
                     fmt::format("{}: on a real one of its own, in real time", problem.engine));
   parser.add_option("--endpoints", "HOST:PORT", options.endpoints, "on one that runs already");
 }
 
-void EngineWords::take_metrics_port(Words& words) {
+void EngineArgs::take_metrics_port(Args& args) {
   constexpr std::string_view joined = "--metrics=";
   const auto is_port = [](std::string_view word) {  // or is meant as one
     return !word.empty() && (std::all_of(word.begin(), word.end(), is_digit) ||
                              (word[0] != '-' && word.find(':') != std::string_view::npos));
   };
-  for (auto word = words.begin(); word != words.end(); ++word) {
-    const bool is_apart = *word == "--metrics" && word + 1 != words.end() && is_port(word[1]);
+  for (auto word = args.begin(); word != args.end(); ++word) {
+    const bool is_apart = *word == "--metrics" && word + 1 != args.end() && is_port(word[1]);
     // A flag may be given as 0 or 1.
     const bool is_joined = word->starts_with(joined) && word->size() > joined.size() + 1 &&
                            is_port(word->substr(joined.size()));
     if (!is_apart && !is_joined) continue;
     options.metrics_port = is_apart ? word[1] : word->substr(joined.size());
-    words.erase(word, word + (is_apart ? 2 : 1));
+    args.erase(word, word + (is_apart ? 2 : 1));
     return;
   }
 }
 
-const LiveVerbs& EngineWords::built_in(const LiveVerbs* live) {
+const EngineSubcommands& EngineArgs::built_in(const EngineSubcommands* live) {
   if (live != nullptr) return *live;
   require_left_out("engines");
 }
 
-void EngineWords::refuse(const problem::Problem& problem, const Words& words) {
-  for (const std::string& word : words) {
+void EngineArgs::refuse(const problem::Problem& problem, const Args& args) {
+  for (const std::string& word : args) {
     const std::string option = word.substr(0, word.find('='));
     if (option != "--engine" && option != "--endpoints") continue;
     if (problem.engine.empty()) {
@@ -157,7 +156,7 @@ void add_diagram_options(OptionParser& parser, visualizer::DiagramOptions& diagr
   parser.add_option("--to", "WHEN", diagrams.to, "where they end").in_group(group);
 }
 
-void PlayerWords::add_to(OptionParser& parser, const problem::Problem& problem) {
+void ImplementationArgs::add_to(OptionParser& parser, const problem::Problem& problem) {
   parser.add_option("what", "SCENARIO|DIR", place,
                     "a scenario, or the folder of a program of yours");
   parser.add_option("--impl", "IMPL", implementation, "reference, flaw:NAME or exec:CMD");
@@ -170,16 +169,17 @@ void PlayerWords::add_to(OptionParser& parser, const problem::Problem& problem) 
                   fmt::join(names_of(problem.alternatives, &problem::Alternative::name), ", ")));
 }
 
-void PlayerWords::yield_scenario_file(std::string& scenario) {
+void ImplementationArgs::yield_scenario_file(std::string& scenario) {
   std::error_code ignored;
   const bool is_text = place.ends_with(".txt") || place.find(".txt:") != std::string::npos;
   if (is_text && scenario.empty() && !std::filesystem::is_directory(place, ignored))
     scenario.swap(place);
 }
 
-std::optional<std::string> PlayerWords::named(const problem::Problem& problem,
-                                              const OptionParser& parser, std::string& scenario,
-                                              terminal::Terminal& terminal) const {
+std::optional<std::string> ImplementationArgs::named(const problem::Problem& problem,
+                                                     const OptionParser& parser,
+                                                     std::string& scenario,
+                                                     terminal::Terminal& terminal) const {
   const bool names_scenario = !place.empty() && find_scenario(problem, place) != nullptr;
   if (names_scenario && !scenario.empty()) {
     throw UsageError(
@@ -210,7 +210,7 @@ std::optional<std::string> PlayerWords::named(const problem::Problem& problem,
   return std::nullopt;
 }
 
-void PlayerWords::check_place(const problem::Problem& problem) const {
+void ImplementationArgs::check_place(const problem::Problem& problem) const {
   std::error_code ignored;
   if (std::filesystem::is_directory(place, ignored)) return;
   if (!problem.engine.empty() && place.starts_with(problem.engine)) {

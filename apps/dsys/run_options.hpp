@@ -1,7 +1,7 @@
 // The words that say what is run and who plays the nodes: alike in each verb that runs something.
 #pragma once
 
-#include "apps/dsys/live_verbs.hpp"
+#include "apps/dsys/engine_subcommands.hpp"
 #include "apps/dsys/option_parser.hpp"
 #include "common/engines/engine_options.hpp"
 #include "common/narration/output_form.hpp"
@@ -23,13 +23,13 @@ unsigned cores();
 unsigned jobs_of(const std::string& word);
 
 // The options of a run, as given.
-struct RunWords {
+struct RunArgs {
   std::string seed = "1";
   std::string nodes;
   std::string length;
-  Words faults;
-  Words script;
-  Words absent;
+  Args faults;
+  Args script;
+  Args absent;
 
   void add_to(OptionParser& parser, bool with_seed);
 
@@ -42,26 +42,26 @@ struct RunWords {
 };
 
 // On which real system: --engine, --endpoints, and --metrics with a port.
-struct EngineWords {
+struct EngineArgs {
   engines::EngineOptions options;
 
   // Throws UsageError if the words name an engine, and the problem has none.
-  void add_to(OptionParser& parser, const problem::Problem& problem, const Words& words);
+  void add_to(OptionParser& parser, const problem::Problem& problem, const Args& args);
 
   // Takes `--metrics PORT` out of the words: without a port it is a flag, which a scenario may
   // follow.
-  void take_metrics_port(Words& words);
+  void take_metrics_port(Args& args);
 
   // Throws UsageError if the engines were left out of this program.
-  static const LiveVerbs& built_in(const LiveVerbs* live);
+  static const EngineSubcommands& built_in(const EngineSubcommands* live);
 
   // For a verb that knows virtual time only: throws UsageError if the words name an engine.
-  static void refuse(const problem::Problem& problem, const Words& words);
+  static void refuse(const problem::Problem& problem, const Args& args);
 };
 
 // Who plays the nodes: a folder with its dsys.json, --exec, --impl, or an alternative of the
 // problem.
-struct PlayerWords {
+struct ImplementationArgs {
   std::string place;  // the word without an option: a scenario, or that folder
   std::string exec;
   std::string implementation = "reference";

@@ -17,35 +17,35 @@ namespace dsys::cli {
 namespace {
 
 // No command line can hold a null byte.
-constexpr std::string_view no_verb{"\0", 1};
+constexpr std::string_view no_subcommand{"\0", 1};
 
-thread_local Inquiry* living_inquiry = nullptr;
+thread_local HelpIntrospection* current_introspection = nullptr;
 
 struct Reply {
   std::optional<Usage> usage;
-  Words verbs;
+  Args subcommands;
 };
 
-Reply inquire(const Commands& commands, Words words) {
-  Inquiry inquiry;
+Reply inquire(const Commands& commands, Args args) {
+  HelpIntrospection introspection;
   try {
-    (void)commands.dispatch(commands.problems, std::move(words));
+    (void)commands.dispatch(commands.problems, std::move(args));
   } catch (const Usage& usage) {
     return {.usage = usage};
-  } catch (const Answered&) {  // with a text of its own, as a command that only leads to others
+  } catch (const EarlyExit&) {  // with a text of its own, as a command that only leads to others
     return {};
   } catch (const UsageError&) {  // the word was compared with all that it could have been
-    return {.verbs = std::move(inquiry.verbs)};
+    return {.subcommands = std::move(introspection.subcommands)};
   }
   return {};
 }
 
 // All that the word after the path is compared with, but for what is no verb, such as --version.
-Words words_tried_after(const Commands& commands, const Words& path) {
-  Words words = path;
-  words.insert(words.end(), {std::string(no_verb), "--help"});
-  Words found;
-  for (const std::string& word : inquire(commands, words).verbs) {
+Args words_tried_after(const Commands& commands, const Args& path) {
+  Args args = path;
+  args.insert(args.end(), {std::string(no_subcommand), "--help"});
+  Args found;
+  for (const std::string& word : inquire(commands, args).subcommands) {
     const bool is_new = std::find(found.begin(), found.end(), word) == found.end();
     if (is_new && !word.starts_with('-') && word != "help") found.push_back(word);
   }
@@ -61,26 +61,27 @@ std::string first_sentence_of(std::string text) {
 
 }  // namespace
 
-Inquiry::Inquiry() {
-  DSYS_ASSERT(living_inquiry == nullptr);
-  living_inquiry = this;
+HelpIntrospection::HelpIntrospection() {
+  DSYS_ASSERT(current_introspection == nullptr);
+  current_introspection = this;
 }
 
-Inquiry::~Inquiry() {
-  living_inquiry = nullptr;
+HelpIntrospection::~HelpIntrospection() {
+  current_introspection = nullptr;
 }
 
-Inquiry* Inquiry::current() {
-  return living_inquiry;
+HelpIntrospection* HelpIntrospection::current() {
+  return current_introspection;
 }
 
-bool operator==(const VerbWord& word, const char* verb) {
+bool operator==(const SubcommandName& word, const char* subcommand) {
   const std::string_view text = word;
-  if (living_inquiry != nullptr && text == no_verb) living_inquiry->verbs.emplace_back(verb);
-  return text == verb;
+  if (current_introspection != nullptr && text == no_subcommand)
+    current_introspection->subcommands.emplace_back(subcommand);
+  return text == subcommand;
 }
 
-std::optional<Usage> Commands::usage_of(Words path) const {
+std::optional<Usage> Commands::usage_of(Args path) const {
   const std::string command = fmt::format("dsys {}", fmt::join(path, " "));
   const bool is_at_top = path.size() == 1 && problem_of(path[0]) == nullptr;
   path.emplace_back("--help");
@@ -94,17 +95,17 @@ std::optional<Usage> Commands::usage_of(Words path) const {
   return usage;
 }
 
-std::vector<VerbSummary> Commands::verbs_after(const Words& path) const {
+std::vector<SubcommandSummary> Commands::subcommands_after(const Args& path) const {
   const problem::Problem* const problem = path.size() == 1 ? problem_of(path[0]) : nullptr;
-  if (problem != nullptr) return verb_summaries(*problem);
-  std::vector<VerbSummary> found;
-  for (const std::string& verb : words_tried_after(*this, path)) {
-    Words longer = path;
-    longer.push_back(verb);
+  if (problem != nullptr) return subcommand_summaries(*problem);
+  std::vector<SubcommandSummary> found;
+  for (const std::string& subcommand : words_tried_after(*this, path)) {
+    Args longer = path;
+    longer.push_back(subcommand);
     if (const std::optional<Usage> usage = usage_of(longer)) {
-      found.push_back({verb, first_sentence_of(usage->description)});
-    } else if (const Words further = words_tried_after(*this, longer); !further.empty()) {
-      found.push_back({verb, fmt::format("{}", fmt::join(further, ", "))});
+      found.push_back({subcommand, first_sentence_of(usage->description)});
+    } else if (const Args further = words_tried_after(*this, longer); !further.empty()) {
+      found.push_back({subcommand, fmt::format("{}", fmt::join(further, ", "))});
     }
   }
   return found;

@@ -1,7 +1,7 @@
 // What the command line takes, as the commands themselves tell it. No second list is kept: a
-// command is called with --help while an Inquiry lives, and gets as far as `parse`, which hands its
-// options over. So a new verb or option is completed, and has its place in the manual, as soon as
-// it is there.
+// command is called with --help while a HelpIntrospection lives, and gets as far as `parse`, which
+// hands its options over. So a new verb or option is completed, and has its place in the manual, as
+// soon as it is there.
 #pragma once
 
 #include "apps/dsys/command_line.hpp"
@@ -34,41 +34,41 @@ struct Usage {
 };
 
 // While one lives, commands tell about themselves and do nothing.
-struct Inquiry {
-  Inquiry();
-  Inquiry(const Inquiry&) = delete;
-  Inquiry& operator=(const Inquiry&) = delete;
-  ~Inquiry();
+struct HelpIntrospection {
+  HelpIntrospection();
+  HelpIntrospection(const HelpIntrospection&) = delete;
+  HelpIntrospection& operator=(const HelpIntrospection&) = delete;
+  ~HelpIntrospection();
 
-  static Inquiry* current();  // null: commands are meant to run
+  static HelpIntrospection* current();  // null: commands are meant to run
 
-  Words verbs;  // that a VerbWord was compared with
+  Args subcommands;  // that a SubcommandName was compared with
 };
 
 // The word by which a chain of `if`s chooses a command: an inquiry learns what else it could be.
-struct VerbWord : std::string {
-  explicit VerbWord(std::string word) : std::string(std::move(word)) {}
+struct SubcommandName : std::string {
+  explicit SubcommandName(std::string word) : std::string(std::move(word)) {}
 };
-bool operator==(const VerbWord& word, const char* verb);
+bool operator==(const SubcommandName& word, const char* subcommand);
 
-struct VerbSummary {
+struct SubcommandSummary {
   std::string name;
   std::string summary;
 };
 
 // Those of all problems, and its own.
-std::vector<VerbSummary> verb_summaries(const problem::Problem& problem);
+std::vector<SubcommandSummary> subcommand_summaries(const problem::Problem& problem);
 std::vector<std::string_view> help_topic_names();
 
 // The whole command line of this program. A path is the words after `dsys`: {"raft", "demo"}.
 struct Commands {
   std::span<const PlannedProblem> problems;
-  int (*dispatch)(std::span<const PlannedProblem>, Words) = nullptr;
+  int (*dispatch)(std::span<const PlannedProblem>, Args) = nullptr;
 
   // None if that is no command, or one that only leads to others.
-  std::optional<Usage> usage_of(Words path) const;
+  std::optional<Usage> usage_of(Args path) const;
   // What may follow the path, problems apart.
-  std::vector<VerbSummary> verbs_after(const Words& path) const;
+  std::vector<SubcommandSummary> subcommands_after(const Args& path) const;
   // By name or alias; null if there is none in this program.
   const problem::Problem* problem_of(std::string_view word) const;
 };

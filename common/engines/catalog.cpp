@@ -14,8 +14,8 @@
 namespace dsys::engines {
 namespace {
 
-std::string_view reason_in(const std::vector<SetAside>& rows, std::string_view name) {
-  for (const SetAside& row : rows) {
+std::string_view reason_in(const std::vector<Exclusion>& rows, std::string_view name) {
+  for (const Exclusion& row : rows) {
     if (std::find(row.names.begin(), row.names.end(), name) != row.names.end()) return row.why;
   }
   return {};
@@ -57,20 +57,20 @@ std::vector<net::Address> endpoints_named(const Engine& engine, const EngineOpti
   return net::parse_addresses("--endpoints", options.endpoints);
 }
 
-std::string endpoints_text(const Setting& setting) {
+std::string endpoints_text(const EngineSettings& settings) {
   std::string text;
-  for (const net::Address& one : setting.endpoints) text += (text.empty() ? "" : ",") + one.text;
+  for (const net::Address& one : settings.endpoints) text += (text.empty() ? "" : ",") + one.text;
   return text;
 }
 
 }  // namespace
 
-Offer::Offer(const Engine& offered, const EngineOptions& options, std::string_view scenario)
+Catalog::Catalog(const Engine& offered, const EngineOptions& options, std::string_view scenario)
     : engine(offered), system(system_named(engine.problem.engine)), problem(engine.problem) {
   const std::optional<unsigned> members = members_named(engine, options.engine);
-  setting.endpoints = endpoints_named(engine, options);
-  if (setting.is_own()) {
-    setting.members =
+  settings.endpoints = endpoints_named(engine, options);
+  if (settings.is_own()) {
+    settings.members =
         members.value_or(std::max(engine.members[0], members_needed(engine, scenario)));
   }
   problem.default_scenario = engine.default_scenario;
@@ -83,47 +83,48 @@ Offer::Offer(const Engine& offered, const EngineOptions& options, std::string_vi
   }
   for (const RealScenario& one : engine.scenarios) problem.scenarios.push_back(one.scenario);
   for (simulator::Scenario& one : problem.scenarios) {
-    if (setting.members > 1) one.roles.emplace_back("leader");
-    if (engine.fit != nullptr) engine.fit(one, setting);
+    if (settings.members > 1) one.roles.emplace_back("leader");
+    if (engine.fit != nullptr) engine.fit(one, settings);
   }
   problem::sort_by_id(problem.scenarios);
 }
 
-std::string Offer::why_not_played(std::string_view scenario_or_variant) const {
+std::string Catalog::why_not_played(std::string_view scenario_or_variant) const {
   const unsigned needed = members_needed(engine, scenario_or_variant);
-  if (needed > setting.members) {
+  if (needed > settings.members) {
     return fmt::format("it needs {0} members that it may kill (--engine {1}:{0})", needed,
                        system.name);
   }
   const std::string_view why = reason_in(engine.not_played, scenario_or_variant);
-  if (!why.empty() || setting.is_own()) return std::string(why);
+  if (!why.empty() || settings.is_own()) return std::string(why);
   return std::string(reason_in(engine.not_played_at_endpoints, scenario_or_variant));
 }
 
-std::string_view Offer::why_not_judged(std::string_view property) const {
+std::string_view Catalog::why_not_judged(std::string_view property) const {
   if (find_property(problem, property)->kind != properties::PropertyKind::eventually) {
     return reason_in(engine.not_judged, property);
   }
   return "progress and fairness are judged by the simulator's times and order";
 }
 
-void Offer::check_played(std::string_view scenario_or_variant) const {
+void Catalog::check_played(std::string_view scenario_or_variant) const {
   const std::string why = why_not_played(scenario_or_variant);
   if (why.empty()) return;
   throw UsageError(fmt::format("{}: not on this {}: {}; `dsys {} list {}` has what runs",
                                scenario_or_variant, system.title, why, problem.name, words()));
 }
 
-std::string Offer::words() const {
-  if (!setting.is_own()) return "--endpoints " + shell_quote(endpoints_text(setting));
-  if (setting.members == engine.members[0]) return fmt::format("--engine {}", system.name);
-  return fmt::format("--engine {}:{}", system.name, setting.members);
+std::string Catalog::words() const {
+  if (!settings.is_own()) return "--endpoints " + shell_quote(endpoints_text(settings));
+  if (settings.members == engine.members[0]) return fmt::format("--engine {}", system.name);
+  return fmt::format("--engine {}:{}", system.name, settings.members);
 }
 
-std::string Offer::text() const {
-  if (!setting.is_own()) return fmt::format("the {} at {}", system.title, endpoints_text(setting));
-  if (setting.members == 1) return fmt::format("a real {}", system.title);
-  return fmt::format("a real {} of {} members", system.title, setting.members);
+std::string Catalog::text() const {
+  if (!settings.is_own())
+    return fmt::format("the {} at {}", system.title, endpoints_text(settings));
+  if (settings.members == 1) return fmt::format("a real {}", system.title);
+  return fmt::format("a real {} of {} members", system.title, settings.members);
 }
 
 }  // namespace dsys::engines

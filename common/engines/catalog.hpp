@@ -11,14 +11,14 @@
 
 namespace dsys::engines {
 
-class Offer {
+class Catalog {
  public:
   // Throws UsageError for options that do not fit the engine. The scenario is the one that the user
   // has named, if any: it may need more members than one.
-  Offer(const Engine& offered, const EngineOptions& options, std::string_view scenario = {});
-  Offer(const Offer&) = delete;
-  Offer& operator=(const Offer&) = delete;
-  ~Offer() = default;
+  Catalog(const Engine& offered, const EngineOptions& options, std::string_view scenario = {});
+  Catalog(const Catalog&) = delete;
+  Catalog& operator=(const Catalog&) = delete;
+  ~Catalog() = default;
 
   // A clause; empty if it is played, or judged.
   std::string why_not_played(std::string_view scenario_or_variant) const;
@@ -32,7 +32,8 @@ class Offer {
 
   const Engine& engine;
   const System& system;
-  Setting setting;  // without what each run finds for itself: the installation, and a prefix
+  EngineSettings
+      settings;  // without what each run finds for itself: the installation, and a prefix
   std::optional<std::uint16_t> metrics_port;
   problem::Problem problem;  // with all scenarios, as they are here
 };

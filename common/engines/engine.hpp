@@ -30,7 +30,7 @@ class LiveNode : public Node {
 };
 
 // Where the system of a run comes from.
-struct Setting {
+struct EngineSettings {
   unsigned members = 1;                   // etcd:3
   Installation installation{};            // of one of our own
   std::vector<net::Address> endpoints{};  // or of one that runs already, and is somebody else's
@@ -41,12 +41,12 @@ struct Setting {
 
 // The system of one run. It outlives the nodes, and its site outlives it. Its functions are called
 // in the order in which they stand here.
-class Venue {
+class Deployment {
  public:
-  Venue() = default;
-  Venue(const Venue&) = delete;
-  Venue& operator=(const Venue&) = delete;
-  virtual ~Venue() = default;
+  Deployment() = default;
+  Deployment(const Deployment&) = delete;
+  Deployment& operator=(const Deployment&) = delete;
+  virtual ~Deployment() = default;
 
   // For each seat that the cast fills from the implementation: here its configuration is seen, and
   // may be changed. `given` has the reference, a flaw or a program.
@@ -56,7 +56,7 @@ class Venue {
 
   // For each seat of the cast: what makes the LiveNode that takes it; null: the seat stays as it
   // is. Servers are added to the site by now; one whose seat is not in the cast gets its own.
-  virtual NodeFactory take(NodeId seat) = 0;
+  virtual NodeFactory take(NodeId slot) = 0;
 
   // A sentence or two for the head of the story: who is who.
   virtual std::string who() const = 0;
@@ -73,7 +73,7 @@ class Venue {
 };
 
 // Something of the simulator that is not to be had on the real system.
-struct SetAside {
+struct Exclusion {
   std::vector<std::string_view> names;
   std::string_view why;  // a clause: "etcd does not lose what it has answered"
 };
@@ -101,17 +101,18 @@ struct Engine {
   std::string_view scraped_scenario{};    // the default of `--metrics PORT`
 
   // Beside all that must come about within a time: their limits are the simulated network's.
-  std::vector<SetAside> not_judged{};
+  std::vector<Exclusion> not_judged{};
   // Scenarios; and flaws or alternatives of a part that the system takes.
-  std::vector<SetAside> not_played{};
-  std::vector<SetAside> not_played_at_endpoints{};
+  std::vector<Exclusion> not_played{};
+  std::vector<Exclusion> not_played_at_endpoints{};
   std::vector<RealFlaw> flaws{};
 
   // Changes a scenario to suit the system, such as its length; may be null.
-  void (*fit)(simulator::Scenario& scenario, const Setting& setting) = nullptr;
+  void (*fit)(simulator::Scenario& scenario, const EngineSettings& settings) = nullptr;
   // All three outlive the venue.
-  std::unique_ptr<Venue> (*make_venue)(net::Site& site, const Setting& setting,
-                                       const simulator::Scenario& scenario) = nullptr;
+  std::unique_ptr<Deployment> (*make_deployment)(net::RunResources& resources,
+                                                 const EngineSettings& settings,
+                                                 const simulator::Scenario& scenario) = nullptr;
 
   // After a stall of the machine the world catches up, and no timer is late on its clock. For nodes
   // that are judged to the millisecond; not for those that must reckon with the system's clock.
@@ -119,9 +120,10 @@ struct Engine {
 };
 
 template <typename Kind>
-std::unique_ptr<Venue> venue_of(net::Site& site, const Setting& setting,
-                                const simulator::Scenario& scenario) {
-  return std::make_unique<Kind>(site, setting, scenario);
+std::unique_ptr<Deployment> deployment_of(net::RunResources& resources,
+                                          const EngineSettings& settings,
+                                          const simulator::Scenario& scenario) {
+  return std::make_unique<Kind>(resources, settings, scenario);
 }
 
 }  // namespace dsys::engines

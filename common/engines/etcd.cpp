@@ -134,7 +134,7 @@ void EtcdCall::take(const std::function<void(const JsonView& answer)>& visit) {
 }
 
 std::unique_ptr<EtcdCall> Etcd::call(std::string_view path, std::string_view json) {
-  auto made = std::make_unique<EtcdCall>(site_.board(), members_[asked_].address);
+  auto made = std::make_unique<EtcdCall>(resources_.poller(), members_[asked_].address);
   made->http_.post(fmt::format("/v3/{}", path), json);
   return made;
 }
@@ -143,7 +143,7 @@ std::unique_ptr<EtcdCall> Etcd::call(std::string_view path, std::string_view jso
 std::optional<std::string> Etcd::ask(std::string_view path, std::string_view json,
                                      const std::function<void(const JsonView&)>& visit) {
   const auto asked = call(path, json);
-  site_.wait_until([&] { return asked->is_over(); }, answer_timeout);
+  resources_.wait_until([&] { return asked->is_over(); }, answer_timeout);
   if (asked->http_.answer().status == 0) return "does not answer as etcd does";
   std::optional<std::string> trouble = "answers, but not as etcd 3.4 or later does";
   asked->take([&](const JsonView& answer) {
@@ -158,33 +158,35 @@ std::optional<std::string> Etcd::ask(std::string_view path, std::string_view jso
 
 // --- Its life ---
 
-Etcd::Etcd(net::Site& site, const Setting& setting, NodeId seat)
-    : site_(site),
-      setting_(setting),
-      seat_(seat),
-      space_{setting.prefix + "/", (std::int64_t{std::random_device()()} + 1) * leases_max} {
-  for (const net::Address& one : setting.endpoints) members_.push_back({one});
-  if (setting.is_own()) add_servers();
+Etcd::Etcd(net::RunResources& resources, const EngineSettings& settings, NodeId slot)
+    : resources_(resources),
+      settings_(settings),
+      slot_(slot),
+      space_{settings.prefix + "/", (std::int64_t{std::random_device()()} + 1) * leases_max} {
+  for (const net::Address& one : settings.endpoints) members_.push_back({one});
+  if (settings.is_own()) add_servers();
 }
 
 void Etcd::add_servers() {
-  site_.need_room(member_megabytes * setting_.members);
+  resources_.need_room(member_megabytes * settings_.members);
   std::vector<std::string> peers;
   std::vector<std::string> cluster;
-  for (unsigned i = 1; i <= setting_.members; ++i) {
-    members_.push_back({site_.take_address(), setting_.members == 1 ? seat_ : node_id('e', i)});
-    peers.push_back("http://" + site_.take_address().text);
-    cluster.push_back(fmt::format("{}={}", members_.back().seat, peers.back()));
+  for (unsigned i = 1; i <= settings_.members; ++i) {
+    members_.push_back(
+        {resources_.take_address(), settings_.members == 1 ? slot_ : node_id('e', i)});
+    peers.push_back("http://" + resources_.take_address().text);
+    cluster.push_back(fmt::format("{}={}", members_.back().slot, peers.back()));
   }
   for (std::size_t i = 0; i < members_.size(); ++i) {
-    const std::string name = to_string(members_[i].seat);
+    const std::string name = to_string(members_[i].slot);
     const std::string url = "http://" + members_[i].address.text;
-    site_.add_server(members_[i].seat,
-                     {setting_.installation.place, "--name=" + name, "--data-dir=" + name,
-                      "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
-                      "--listen-peer-urls=" + peers[i], "--initial-advertise-peer-urls=" + peers[i],
-                      fmt::format("--initial-cluster={}", fmt::join(cluster, ",")),
-                      "--initial-cluster-token=" + setting_.prefix});
+    resources_.add_server(
+        members_[i].slot,
+        {settings_.installation.place, "--name=" + name, "--data-dir=" + name,
+         "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
+         "--listen-peer-urls=" + peers[i], "--initial-advertise-peer-urls=" + peers[i],
+         fmt::format("--initial-cluster={}", fmt::join(cluster, ",")),
+         "--initial-cluster-token=" + settings_.prefix});
   }
 }
 
@@ -196,11 +198,11 @@ std::optional<std::string> Etcd::greet() {
 }
 
 void Etcd::open() {
-  if (setting_.is_own()) {
-    site_.start_servers();
+  if (settings_.is_own()) {
+    resources_.start_servers();
     for (std::size_t i = members_.size(); i-- > 0;) {
       asked_ = i;
-      site_.wait_until_ready([&] { return !greet(); });
+      resources_.wait_until_ready([&] { return !greet(); });
     }
     return;
   }
@@ -214,16 +216,16 @@ void Etcd::open() {
 }
 
 std::string Etcd::who() const {
-  if (!setting_.is_own()) {
+  if (!settings_.is_own()) {
     return fmt::format(
         "{} is the way to your etcd {}: its crash only ends connections. All keys lie below {} and "
         "are removed afterwards.",
-        seat_, version_, space_.prefix);
+        slot_, version_, space_.prefix);
   }
   if (members_.size() == 1)
-    return fmt::format("{} is etcd {} at {}.", seat_, version_, members_[0].address.text);
+    return fmt::format("{} is etcd {} at {}.", slot_, version_, members_[0].address.text);
   return fmt::format("e1 to e{} are etcd {} (e1 at {}), and {} is the way to them.",
-                     members_.size(), version_, members_[0].address.text, seat_);
+                     members_.size(), version_, members_[0].address.text, slot_);
 }
 
 // Leases first: a put that is still under way fails without its lease.
@@ -247,7 +249,7 @@ void Etcd::tidy_up() {
 // --- Its members ---
 
 bool Etcd::look(AnyContext& context) {
-  if (setting_.is_own() && members_.size() == 1) return false;
+  if (settings_.is_own() && members_.size() == 1) return false;
   for (Member& member : members_) probe(member);
   if (leader_ && std::exchange(told_term_, term_) != term_)
     context.note("{} leads etcd in term {}", *leader_, term_);
@@ -255,12 +257,12 @@ bool Etcd::look(AnyContext& context) {
   const auto other =
       std::find_if(members_.begin(), members_.end(), [](const Member& one) { return one.answers; });
   if (other == members_.end()) {
-    if (setting_.is_own() || net::real_now() - heard_at_ < answer_timeout) return false;
+    if (settings_.is_own() || net::real_now() - heard_at_ < answer_timeout) return false;
     throw ExternalError(fmt::format("the etcd at {} has not answered for {}",
                                     members_[asked_].address.text, to_string(answer_timeout)));
   }
   const auto name = [&](const Member& one) {
-    return setting_.is_own() ? to_string(one.seat) : one.address.text;
+    return settings_.is_own() ? to_string(one.slot) : one.address.text;
   };
   context.note("{} does not answer: asks {} from now on", name(members_[asked_]), name(*other));
   asked_ = static_cast<std::size_t>(other - members_.begin());
@@ -271,7 +273,7 @@ void Etcd::probe(Member& member) {
   const Duration waited = net::real_now() - member.probed_at;
   if (member.probe == nullptr) {
     if (waited < probe_interval) return;
-    member.probe = std::make_unique<EtcdCall>(site_.board(), member.address);
+    member.probe = std::make_unique<EtcdCall>(resources_.poller(), member.address);
     member.probe->http_.post("/v3/maintenance/status", "{}");
     member.probed_at = net::real_now();
   } else if (member.probe->is_over() || waited > probe_timeout) {
@@ -288,8 +290,8 @@ void Etcd::take_status(Member& member, const JsonView& status) {
   heard_at_ = net::real_now();
   version_ = printable_line(status.member("version").value_or(status).word(), 20);
   const bool leads = status.member("leader").value_or(status).word() == id->word();
-  if (!leads || setting_.members == 1 || number_in(status, "raftTerm") < term_) return;
-  leader_ = member.seat;
+  if (!leads || settings_.members == 1 || number_in(status, "raftTerm") < term_) return;
+  leader_ = member.slot;
   term_ = number_in(status, "raftTerm");
 }
 

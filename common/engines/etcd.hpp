@@ -48,7 +48,7 @@ struct EtcdSpace {
 // A request, and what comes of it: one answer, or those of a watch. To drop it ends the watch.
 class EtcdCall {
  public:
-  EtcdCall(net::Switchboard& board, const net::Address& address) : http_(board, address) {}
+  EtcdCall(net::Poller& poller, const net::Address& address) : http_(poller, address) {}
 
   // Shows each answer that has come since; of a stream its `result`.
   void take(const std::function<void(const JsonView& answer)>& visit);
@@ -63,7 +63,7 @@ class EtcdCall {
 class Etcd {
  public:
   // A single server of our own is that seat's; several are e1, e2, ...
-  Etcd(net::Site& site, const Setting& setting, NodeId seat);
+  Etcd(net::RunResources& resources, const EngineSettings& settings, NodeId slot);
 
   // For a venue.
   std::string who() const;
@@ -85,7 +85,7 @@ class Etcd {
  private:
   struct Member {
     net::Address address;
-    NodeId seat{};
+    NodeId slot{};
     std::unique_ptr<EtcdCall> probe{};
     Time probed_at{};
     bool answers = true;
@@ -98,9 +98,9 @@ class Etcd {
                                  const std::function<void(const JsonView&)>& visit = {});
   std::optional<std::string> greet();
 
-  net::Site& site_;
-  const Setting& setting_;
-  NodeId seat_;
+  net::RunResources& resources_;
+  const EngineSettings& settings_;
+  NodeId slot_;
   EtcdSpace space_;
   std::vector<Member> members_;
   std::size_t asked_ = 0;

@@ -21,62 +21,64 @@ namespace {
 constexpr Duration look_interval = 20ms;
 constexpr Duration idle_enough = 1s;  // for the last answers of the system
 
-Setting setting_of(const Offer& offer) {
-  Setting setting = offer.setting;
-  if (setting.is_own()) setting.installation = installation_of(offer.system);
+EngineSettings setting_of(const Catalog& catalog) {
+  EngineSettings settings = catalog.settings;
+  if (settings.is_own()) settings.installation = installation_of(catalog.system);
   std::random_device chance;
-  setting.prefix = fmt::format("dsys-{:08x}{:04x}", chance(), chance() & 0xFFFFU);
-  return setting;
+  settings.prefix = fmt::format("dsys-{:08x}{:04x}", chance(), chance() & 0xFFFFU);
+  return settings;
 }
 
 class LiveRun final : public properties::RunDriver, public Observer {
  public:
-  LiveRun(const Offer& offer, problem::RunRequest request, const Audience& audience)
-      : offer_(offer),
+  LiveRun(const Catalog& catalog, problem::RunRequest request, const RunCallbacks& callbacks)
+      : catalog_(catalog),
         request_(std::move(request)),
-        audience_(audience),
-        scenario_(problem::scenario_named(offer.problem, request_.scenario)),
-        setting_(setting_of(offer)),
-        site_(std::string(offer.system.title), audience.on_unready),
-        venue_(offer.engine.make_venue(site_, setting_, scenario_)) {}
+        callbacks_(callbacks),
+        scenario_(problem::scenario_named(catalog.problem, request_.scenario)),
+        settings_(setting_of(catalog)),
+        resources_(std::string(catalog.system.title), callbacks.on_unready),
+        deployment_(catalog.engine.make_deployment(resources_, settings_, scenario_)) {}
 
   problem::RunOutput record() {
-    std::vector<std::string_view> judged = judged_by(offer_.problem, scenario_, request_);
-    std::erase_if(judged, [&](std::string_view id) { return !offer_.why_not_judged(id).empty(); });
+    std::vector<std::string_view> judged = judged_by(catalog_.problem, scenario_, request_);
+    std::erase_if(judged,
+                  [&](std::string_view id) { return !catalog_.why_not_judged(id).empty(); });
     trace::Recorder recorder(request_.record);
     std::vector<Observer*> observers{this, &recorder};
     if (request_.observer != nullptr) observers.push_back(request_.observer);
-    if (offer_.problem.make_metrics != nullptr) {
-      metrics_ = offer_.problem.make_metrics();
+    if (catalog_.problem.make_metrics != nullptr) {
+      metrics_ = catalog_.problem.make_metrics();
       observers.push_back(metrics_.get());
     }
-    if (offer_.metrics_port) {
-      const net::Address address = scraped_.emplace(*offer_.metrics_port).address();
-      opening_.metrics_url = fmt::format("http://{}/metrics", address.text);
+    if (catalog_.metrics_port) {
+      const net::Address address = scraped_.emplace(*catalog_.metrics_port).address();
+      run_info_.metrics_url = fmt::format("http://{}/metrics", address.text);
     }
     request_.options.driver = this;
     request_.options.on_run_start = [this](const properties::RunStart& run_start) {
-      opening_.run_start = run_start;
+      run_info_.run_start = run_start;
     };
-    const Implementation given = implementation_of(offer_.problem, request_);
-    const Implementation nodes(
-        [&](NodeId self, const Value& config) { return venue_->configure(self, config, given); });
-    return {.result = offer_.problem.run(
-                scenario_, nodes, problem::properties_named(offer_.problem.properties, judged),
+    const Implementation given = implementation_of(catalog_.problem, request_);
+    const Implementation nodes([&](NodeId self, const Value& config) {
+      return deployment_->configure(self, config, given);
+    });
+    return {.result = catalog_.problem.run(
+                scenario_, nodes, problem::properties_named(catalog_.problem.properties, judged),
                 request_.options, observers),
             .metrics = metrics_ == nullptr ? "" : metrics_->text(),
             .entries = recorder.take()};
   }
 
   void replace_nodes(std::vector<simulator::Participant>& topology) override {
-    Reach reach{offer_.system.title};
-    if (setting_.members > 1) reach.members.emplace_back("leader");
+    SupportedFaults supported_faults{catalog_.system.title};
+    if (settings_.members > 1) supported_faults.members.emplace_back("leader");
     bool has_players = false;
     for (simulator::Participant& one : topology) {
-      if (NodeFactory taken = venue_->take(one.id)) {
+      if (NodeFactory taken = deployment_->take(one.id)) {
         one.factory = std::move(taken);
         taken_.push_back(one.id);
-        reach.seats.push_back(to_string(one.id));
+        supported_faults.slots.push_back(to_string(one.id));
       } else if (is_under_test(one.id)) {
         has_players = true;
       }
@@ -84,23 +86,23 @@ class LiveRun final : public properties::RunDriver, public Observer {
     if (request_.program && !has_players) {
       throw UsageError(
           fmt::format("{}: here your program would have no part beside {}; it has one in {}",
-                      scenario_.name, offer_.system.title, offer_.engine.default_scenario));
+                      scenario_.name, catalog_.system.title, catalog_.engine.default_scenario));
     }
-    for (const auto& [seat, server] : site_.servers()) {
-      opening_.servers.push_back(seat);
-      if (setting_.members > 1) reach.peers.push_back(to_string(seat));
-      if (std::count(taken_.begin(), taken_.end(), seat) > 0) continue;
-      reach.members.push_back(to_string(seat));
-      topology.push_back({seat, [] { return std::make_unique<IdleNode>(); }});
+    for (const auto& [slot, server] : resources_.servers()) {
+      run_info_.servers.push_back(slot);
+      if (settings_.members > 1) supported_faults.peers.push_back(to_string(slot));
+      if (std::count(taken_.begin(), taken_.end(), slot) > 0) continue;
+      supported_faults.members.push_back(to_string(slot));
+      topology.push_back({slot, [] { return std::make_unique<IdleNode>(); }});
     }
-    reach.fit(request_.options, scenario_);
+    supported_faults.fit(request_.options, scenario_);
   }
 
   void drive(simulator::World& world, Duration length) override {
-    venue_->open();
+    deployment_->open();
     try {
-      opening_.who = venue_->who();
-      if (audience_.on_opening) audience_.on_opening(opening_);
+      run_info_.who = deployment_->who();
+      if (callbacks_.on_ready) callbacks_.on_ready(run_info_);
       play_in_real_time(world, length);
     } catch (...) {
       tidy_up();
@@ -110,8 +112,8 @@ class LiveRun final : public properties::RunDriver, public Observer {
   }
 
   void observe(const Event& event) override {
-    const auto server = site_.servers().find(event.node);
-    if (server == site_.servers().end()) return;
+    const auto server = resources_.servers().find(event.node);
+    if (server == resources_.servers().end()) return;
     if (event.kind == EventKind::crash || event.kind == EventKind::power_loss)
       server->second.kill();
     if (event.kind == EventKind::restart) server->second.start();
@@ -119,13 +121,13 @@ class LiveRun final : public properties::RunDriver, public Observer {
 
  private:
   void tidy_up() {
-    if (setting_.is_own()) return;
+    if (settings_.is_own()) return;
     try {
-      venue_->tidy_up();
+      deployment_->tidy_up();
     } catch (const net::Interrupted&) {
       throw ExternalError(
           fmt::format("interrupted while tidying up: what begins with {} may be left in {}",
-                      setting_.prefix, offer_.text()));
+                      settings_.prefix, catalog_.text()));
     }
   }
 
@@ -136,10 +138,10 @@ class LiveRun final : public properties::RunDriver, public Observer {
     const auto now = [begin] { return net::real_now() - begin; };
     Time busy_at{};
     while (goes_on(world) && now() < length) {
-      site_.wait(std::min(world.next().value_or(length) - now(), look_interval));
-      offer_.engine.is_punctual ? catch_up(world, now) : go_on_late(world, now);
-      for (auto& [seat, server] : site_.servers()) server.pause(world.is_paused(seat));
-      if (audience_.on_time) audience_.on_time(now());
+      resources_.wait(std::min(world.next().value_or(length) - now(), look_interval));
+      catalog_.engine.is_punctual ? catch_up(world, now) : go_on_late(world, now);
+      for (auto& [slot, server] : resources_.servers()) server.pause(world.is_paused(slot));
+      if (callbacks_.on_time) callbacks_.on_time(now());
       if (world.has_plans() || request_.options.length) busy_at = now();
       if (now() - busy_at > idle_enough) break;
     }
@@ -171,8 +173,8 @@ class LiveRun final : public properties::RunDriver, public Observer {
   }
 
   void look_outside(simulator::World& world) {
-    for (const NodeId seat : taken_) {
-      world.happen_to(seat, [](Node& node, AnyContext& context) {
+    for (const NodeId slot : taken_) {
+      world.happen_to(slot, [](Node& node, AnyContext& context) {
         dynamic_cast<LiveNode&>(node).look(context);
       });
     }
@@ -181,28 +183,30 @@ class LiveRun final : public properties::RunDriver, public Observer {
   }
 
   void name_leader(simulator::World& world) const {
-    if (const std::optional<NodeId> leader = venue_->leader()) world.roles()["leader"] = *leader;
+    if (const std::optional<NodeId> leader = deployment_->leader())
+      world.roles()["leader"] = *leader;
   }
 
-  const Offer& offer_;
+  const Catalog& catalog_;
   problem::RunRequest request_;
-  const Audience& audience_;
+  const RunCallbacks& callbacks_;
   const simulator::Scenario& scenario_;
-  Setting setting_;
-  net::Site site_;
-  std::unique_ptr<Venue> venue_;
+  EngineSettings settings_;
+  net::RunResources resources_;
+  std::unique_ptr<Deployment> deployment_;
   std::vector<NodeId> taken_;  // by live nodes
   std::unique_ptr<properties::Summary> metrics_;
   std::optional<MetricsEndpoint> scraped_;
-  Opening opening_;
+  RunInfo run_info_;
 };
 
 }  // namespace
 
-problem::RunOutput run(const Offer& offer, problem::RunRequest request, const Audience& audience) {
-  offer.check_played(request.scenario);
-  if (request.variant) offer.check_played(*request.variant);
-  return LiveRun(offer, std::move(request), audience).record();
+problem::RunOutput run(const Catalog& catalog, problem::RunRequest request,
+                       const RunCallbacks& callbacks) {
+  catalog.check_played(request.scenario);
+  if (request.variant) catalog.check_played(*request.variant);
+  return LiveRun(catalog, std::move(request), callbacks).record();
 }
 
 }  // namespace dsys::engines

@@ -10,7 +10,8 @@ namespace dsys::engines {
 
 using simulator::FaultKind;
 
-void Reach::fit(properties::RunOptions& options, const simulator::Scenario& scenario) const {
+void SupportedFaults::fit(properties::RunOptions& options,
+                          const simulator::Scenario& scenario) const {
   for (const std::string& name : options.absent) {
     if (!is_real(name)) continue;
     throw UsageError(
@@ -35,7 +36,7 @@ void Reach::fit(properties::RunOptions& options, const simulator::Scenario& scen
   for (std::string& step : options.faults) fit_random(step);
 }
 
-void Reach::check_steps(const std::vector<std::string>& steps) const {
+void SupportedFaults::check_steps(const std::vector<std::string>& steps) const {
   for (const std::string& step : steps) {
     const simulator::Fault fault = simulator::parse_step(step).fault;
     if (has(fault) && !parts_peers(fault)) continue;
@@ -45,14 +46,14 @@ void Reach::check_steps(const std::vector<std::string>& steps) const {
   }
 }
 
-void Reach::fit_random(std::string& step) const {
+void SupportedFaults::fit_random(std::string& step) const {
   const simulator::Fault fault = simulator::parse_step(step).fault;
   if (fault.kind == FaultKind::random && fault.types.empty() && may_be_drawn()) {
     step.insert(std::min(step.rfind(" until"), step.size()), " crash,pause,split,drop,slow");
   }
 }
 
-bool Reach::has(const simulator::Fault& fault) const {
+bool SupportedFaults::has(const simulator::Fault& fault) const {
   if (fault.kind == FaultKind::clock_rate || fault.kind == FaultKind::clock_jump ||
       fault.kind == FaultKind::power_loss) {
     return !is_real(fault.node);
@@ -69,7 +70,7 @@ bool Reach::has(const simulator::Fault& fault) const {
   return std::none_of(ends.begin(), ends.end(), [&](const auto& one) { return is_member(one); });
 }
 
-bool Reach::parts_peers(const simulator::Fault& fault) const {
+bool SupportedFaults::parts_peers(const simulator::Fault& fault) const {
   const auto is_peer = [&](const std::string& name) {
     return std::count(peers.begin(), peers.end(), name) > 0;
   };
@@ -80,17 +81,17 @@ bool Reach::parts_peers(const simulator::Fault& fault) const {
   return sides > 1 || (is_peer(fault.link.from) && is_peer(fault.link.to));
 }
 
-bool Reach::is_member(const std::string& name) const {
+bool SupportedFaults::is_member(const std::string& name) const {
   return std::count(members.begin(), members.end(), name) > 0;
 }
 
-bool Reach::is_real(const std::string& name) const {
-  return name == "*" || is_member(name) || std::count(seats.begin(), seats.end(), name) > 0;
+bool SupportedFaults::is_real(const std::string& name) const {
+  return name == "*" || is_member(name) || std::count(slots.begin(), slots.end(), name) > 0;
 }
 
 // Random faults strike the nodes under test, whose seats the system may have taken.
-bool Reach::may_be_drawn() const {
-  return std::any_of(seats.begin(), seats.end(),
+bool SupportedFaults::may_be_drawn() const {
+  return std::any_of(slots.begin(), slots.end(),
                      [](const std::string& name) { return is_under_test(*parse_node_id(name)); });
 }
 

@@ -9,9 +9,9 @@
 
 namespace dsys::engines {
 
-struct Reach {
+struct SupportedFaults {
   std::string_view system;             // its title
-  std::vector<std::string> seats{};    // by which nodes talk to it
+  std::vector<std::string> slots{};    // by which nodes talk to it
   std::vector<std::string> members{};  // that no node talks to by their names
   std::vector<std::string> peers{};    // seats that talk to each other past the world's network
 

@@ -24,8 +24,8 @@ struct HttpAnswer {
 // One connection, one request at a time.
 class HttpClient {
  public:
-  HttpClient(Switchboard& board, const Address& address)
-      : stream_(board, address), host_(address.text) {}
+  HttpClient(Poller& poller, const Address& address)
+      : stream_(poller, address), host_(address.text) {}
 
   void post(std::string_view path, std::string_view json);
   HttpAnswer& answer();  // as far as it has come

@@ -63,7 +63,7 @@ Time real_now() {
   return std::chrono::steady_clock::now().time_since_epoch();
 }
 
-Site::Site(std::string system, std::function<void()> on_unready)
+RunResources::RunResources(std::string system, std::function<void()> on_unready)
     : system_(std::move(system)), on_unready_(std::move(on_unready)) {
   (void)std::signal(SIGCHLD, SIG_DFL);  // if it is ignored, nobody can be waited for
   for (const int one : {SIGINT, SIGTERM, SIGHUP}) {
@@ -72,18 +72,18 @@ Site::Site(std::string system, std::function<void()> on_unready)
   if (handlers_before_[SIGHUP] == SIG_IGN) (void)std::signal(SIGHUP, SIG_IGN);  // nohup
 }
 
-Site::~Site() {
-  for (auto& [seat, server] : servers_) server.kill();  // side by side
+RunResources::~RunResources() {
+  for (auto& [slot, server] : servers_) server.kill();  // side by side
   servers_.clear();
   folder_.reset();
   for (const auto& [one, handler] : handlers_before_) (void)std::signal(one, handler);
 }
 
-const TemporaryFolder& Site::folder() {
+const TemporaryFolder& RunResources::folder() {
   return folder_ ? *folder_ : folder_.emplace(TemporaryFolder::Kind::server_data);
 }
 
-void Site::need_room(std::uintmax_t megabytes) {
+void RunResources::need_room(std::uintmax_t megabytes) {
   const std::uintmax_t room = folder().free_megabytes();
   if (room >= megabytes) return;
   throw ExternalError(fmt::format(
@@ -91,36 +91,36 @@ void Site::need_room(std::uintmax_t megabytes) {
       megabytes, folder().path().parent_path().string(), room));
 }
 
-Address Site::take_address() {
+Address RunResources::take_address() {
   const Port& port = ports_.emplace_back(take_port());
   if (port.socket.is_open()) return port.address;
   throw ExternalError(fmt::format("no port of 127.0.0.1 can be had ({})", std::strerror(errno)));
 }
 
-void Site::add_server(NodeId seat, const std::vector<std::string>& words) {
-  servers_.try_emplace(seat, folder(), to_string(seat), words);
+void RunResources::add_server(NodeId slot, const std::vector<std::string>& words) {
+  servers_.try_emplace(slot, folder(), to_string(slot), words);
 }
 
-void Site::start_servers() {
-  for (auto& [seat, server] : servers_) server.start();
+void RunResources::start_servers() {
+  for (auto& [slot, server] : servers_) server.start();
 }
 
-void Site::wait(Duration at_most) {
-  board_.exchange(at_most);
+void RunResources::wait(Duration at_most) {
+  poller_.exchange(at_most);
   if (const int signal = caught_signal.exchange(0)) throw Interrupted{signal};
   if (has_reader_ && has_reader_gone()) {
     has_reader_ = false;  // told once: there may be something to tidy up yet
     throw Interrupted{SIGPIPE};
   }
-  for (auto& [seat, server] : servers_) {
+  for (auto& [slot, server] : servers_) {
     const std::optional<WaitStatus> status = server.poll_exit();
     if (!status) continue;
     throw ExternalError(
-        fmt::format("{} ({}) {}", system_, seat, explain_exit(server, *status, folder())));
+        fmt::format("{} ({}) {}", system_, slot, explain_exit(server, *status, folder())));
   }
 }
 
-bool Site::wait_until(const std::function<bool()>& is_done, Duration at_most) {
+bool RunResources::wait_until(const std::function<bool()>& is_done, Duration at_most) {
   const Time end = real_now() + at_most;
   while (!is_done()) {
     if (real_now() >= end) return false;
@@ -129,7 +129,7 @@ bool Site::wait_until(const std::function<bool()>& is_done, Duration at_most) {
   return true;
 }
 
-void Site::wait_until_ready(const std::function<bool()>& is_ready) {
+void RunResources::wait_until_ready(const std::function<bool()>& is_ready) {
   const auto look = [&] {
     if (on_unready_) on_unready_();
     return is_ready();
@@ -140,7 +140,7 @@ void Site::wait_until_ready(const std::function<bool()>& is_ready) {
                   to_string(start_within)));
 }
 
-std::string Site::run_tool(std::vector<std::string> words) {
+std::string RunResources::run_tool(std::vector<std::string> words) {
   ServerProcess tool(folder(), "tool", std::move(words));
   tool.start();
   std::optional<WaitStatus> status;

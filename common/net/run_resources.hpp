@@ -26,21 +26,21 @@ struct Interrupted {
 // The machine's monotonic clock.
 Time real_now();
 
-class Site {
+class RunResources {
  public:
   // The name is for the user: "etcd". `on_unready` is called often while a start is waited for.
-  explicit Site(std::string system, std::function<void()> on_unready = {});
-  Site(const Site&) = delete;
-  Site& operator=(const Site&) = delete;
-  ~Site();
+  explicit RunResources(std::string system, std::function<void()> on_unready = {});
+  RunResources(const RunResources&) = delete;
+  RunResources& operator=(const RunResources&) = delete;
+  ~RunResources();
 
-  Switchboard& board() { return board_; }
+  Poller& poller() { return poller_; }
   const TemporaryFolder& folder();
   void need_room(std::uintmax_t megabytes);  // throws ExternalError
   Address take_address();                    // of the loopback interface, for a server
 
   // The process that is killed, started again and paused with this seat of the world.
-  void add_server(NodeId seat, const std::vector<std::string>& words);
+  void add_server(NodeId slot, const std::vector<std::string>& words);
   std::map<NodeId, ServerProcess>& servers() { return servers_; }
   void start_servers();
 
@@ -60,7 +60,7 @@ class Site {
   std::function<void()> on_unready_;
   std::map<int, void (*)(int)> handlers_before_;
   bool has_reader_ = true;  // of our standard output
-  Switchboard board_;
+  Poller poller_;
   std::optional<TemporaryFolder> folder_;
   std::vector<Port> ports_;
   std::map<NodeId, ServerProcess> servers_;

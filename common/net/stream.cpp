@@ -16,7 +16,7 @@ namespace dsys::net {
 // Whoever sends more than this, unread, is not the server that was meant.
 constexpr std::size_t received_max = 16U << 20U;
 
-void Switchboard::exchange(Duration at_most) {
+void Poller::exchange(Duration at_most) {
   std::vector<pollfd> all;
   for (const Stream* const one : streams_) {
     const auto events = static_cast<short>(one->has_sent_all() ? POLLIN : POLLIN | POLLOUT);
@@ -30,21 +30,21 @@ void Switchboard::exchange(Duration at_most) {
   }
 }
 
-Stream::Stream(Switchboard& board, Descriptor accepted)
-    : board_(board), socket_(std::move(accepted)) {
-  board_.streams_.push_back(this);
+Stream::Stream(Poller& poller, Descriptor accepted)
+    : poller_(poller), socket_(std::move(accepted)) {
+  poller_.streams_.push_back(this);
   const int yes = 1;  // else each call takes 40 ms
   (void)setsockopt(socket_.number(), IPPROTO_TCP, TCP_NODELAY, &yes, sizeof(yes));
 }
 
-Stream::Stream(Switchboard& board, const Address& address)
-    : Stream(board, Descriptor(os::open_stream_socket(address.raw.ss_family))) {
+Stream::Stream(Poller& poller, const Address& address)
+    : Stream(poller, Descriptor(os::open_stream_socket(address.raw.ss_family))) {
   const auto* const raw = reinterpret_cast<const sockaddr*>(&address.raw);
   if (connect(socket_.number(), raw, address.size) != 0 && errno != EINPROGRESS) close();
 }
 
 Stream::~Stream() {
-  std::erase(board_.streams_, this);
+  std::erase(poller_.streams_, this);
 }
 
 void Stream::send(std::string_view bytes) {

@@ -14,7 +14,7 @@ namespace dsys::net {
 class Stream;
 
 // It must outlive its streams.
-class Switchboard {
+class Poller {
  public:
   // Sends and receives for all streams. Returns when one had something, at a signal, or after that
   // time.
@@ -27,8 +27,8 @@ class Switchboard {
 
 class Stream {
  public:
-  Stream(Switchboard& board, const Address& address);  // if nobody is there it is soon closed
-  Stream(Switchboard& board, Descriptor accepted);
+  Stream(Poller& poller, const Address& address);  // if nobody is there it is soon closed
+  Stream(Poller& poller, Descriptor accepted);
   Stream(const Stream&) = delete;
   Stream& operator=(const Stream&) = delete;
   ~Stream();
@@ -43,10 +43,10 @@ class Stream {
   void close() { socket_.close(); }
 
  private:
-  friend class Switchboard;
+  friend class Poller;
   void receive();
 
-  Switchboard& board_;
+  Poller& poller_;
   Descriptor socket_;
   std::string unsent_;
   std::string received_;

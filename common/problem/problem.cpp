@@ -53,12 +53,13 @@ void sort_by_id(std::vector<simulator::Scenario>& scenarios) {
             });
 }
 
-std::vector<std::string> all_values(const OwnValues& values, std::string_view name) {
+std::vector<std::string> all_values(const CustomValues& values, std::string_view name) {
   const auto found = values.find(name);
   return found == values.end() ? std::vector<std::string>{} : found->second;
 }
 
-std::string last_value(const OwnValues& values, std::string_view name, std::string_view otherwise) {
+std::string last_value(const CustomValues& values, std::string_view name,
+                       std::string_view otherwise) {
   const std::vector<std::string> all = all_values(values, name);
   return all.empty() ? std::string(otherwise) : all.back();
 }
@@ -75,8 +76,9 @@ const properties::Flaw* find_flaw(const Problem& problem, std::string_view word)
   });
 }
 
-const OwnVerb* find_own_verb(const Problem& problem, std::string_view name) {
-  return find_row(problem.own_verbs, [&](const OwnVerb& one) { return one.name == name; });
+const CustomSubcommand* find_custom_subcommand(const Problem& problem, std::string_view name) {
+  return find_row(problem.custom_subcommands,
+                  [&](const CustomSubcommand& one) { return one.name == name; });
 }
 
 const Alternative* find_alternative(const Problem& problem, std::string_view name) {

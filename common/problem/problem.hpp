@@ -101,7 +101,7 @@ struct Explored {
 };
 
 // An option of a verb of a problem's own.
-struct OwnOption {
+struct CustomOption {
   std::string_view flag;   // --virtual-nodes; FILE is a word that stands alone
   std::string_view value;  // N; empty: it takes none, and is given or not
   std::string_view help;
@@ -109,18 +109,19 @@ struct OwnOption {
 };
 
 // What was given for own options: flag without dashes -> values.
-using OwnValues = std::map<std::string, std::vector<std::string>, std::less<>>;
+using CustomValues = std::map<std::string, std::vector<std::string>, std::less<>>;
 
 // What was given for an option; of one that stands alone the last, or what else is meant.
-std::vector<std::string> all_values(const OwnValues& values, std::string_view name);
-std::string last_value(const OwnValues& values, std::string_view name, std::string_view otherwise);
+std::vector<std::string> all_values(const CustomValues& values, std::string_view name);
+std::string last_value(const CustomValues& values, std::string_view name,
+                       std::string_view otherwise);
 
 // A verb that only this problem has, beside those of all.
-struct OwnVerb {
+struct CustomSubcommand {
   std::string_view name;
   std::string_view summary;
-  std::vector<OwnOption> options;
-  std::function<void(const OwnValues& values, bool json, terminal::Terminal& terminal)> show;
+  std::vector<CustomOption> options;
+  std::function<void(const CustomValues& values, bool json, terminal::Terminal& terminal)> show;
 };
 
 struct Problem {
@@ -150,8 +151,8 @@ struct Problem {
   bool demo_is_a_run = false;  // `own_demo` is for the name alone; the verb runs a scenario
   // A demo that is no run of nodes, such as the picture of a hash ring: shown when no scenario is
   // named.
-  std::optional<OwnVerb> own_demo{};
-  std::vector<OwnVerb> own_verbs{};
+  std::optional<CustomSubcommand> own_demo{};
+  std::vector<CustomSubcommand> custom_subcommands{};
 
   // --- What `with_texts` reads ---
   std::string_view reading{};  // README.md: the study reading, Markdown
@@ -183,7 +184,7 @@ void sort_by_id(std::vector<simulator::Scenario>& scenarios);
 const simulator::Scenario* find_scenario(const Problem& problem, std::string_view word);
 // With or without the problem's name in front (commit-old-term, raft.commit-old-term).
 const properties::Flaw* find_flaw(const Problem& problem, std::string_view word);
-const OwnVerb* find_own_verb(const Problem& problem, std::string_view name);
+const CustomSubcommand* find_custom_subcommand(const Problem& problem, std::string_view name);
 const Alternative* find_alternative(const Problem& problem, std::string_view name);
 const model_checker::Exploration* find_exploration(const Problem& problem, std::string_view name);
 const properties::PropertyText* find_property(const Problem& problem, std::string_view id);

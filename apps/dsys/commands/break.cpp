@@ -2,7 +2,7 @@
 #include "apps/dsys/commands/break.hpp"
 
 #include "apps/dsys/commands/commands.hpp"
-#include "apps/dsys/live_verbs.hpp"
+#include "apps/dsys/engine_subcommands.hpp"
 #include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/run_options.hpp"
 #include "common/core/assert.hpp"
@@ -376,7 +376,8 @@ int drawn_break(const problem::Problem& problem, const BreakOptions& options,
 
 }  // namespace
 
-int break_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
+int break_command(const problem::Problem& problem, const EngineSubcommands* live,
+                  const Args& args) {
   OptionParser parser(
       fmt::format("Lists the flaws of {}, or runs one to its counterexample.", problem.title));
   BreakOptions options;
@@ -391,8 +392,8 @@ int break_command(const problem::Problem& problem, const LiveVerbs* live, const 
   parser.add_option("--save", "FILE", options.save, "keep the way that a search has found");
   parser.add_flag("--verdicts", each_verdict,
                   "as --schedule, with the reference's verdict in full");
-  EngineWords engine;
-  engine.add_to(parser, problem, words);
+  EngineArgs engine;
+  engine.add_to(parser, problem, args);
   lanes.add_to(parser);
   parser.add_flag("--search", options.searched, "the shortest way of all, message by message")
       .excludes("--schedule")
@@ -402,7 +403,7 @@ int break_command(const problem::Problem& problem, const LiveVerbs* live, const 
   parser.add_flag("--json", options.json, "one JSON document");
   visualizer::DiagramOptions diagrams;
   add_diagram_options(parser, diagrams);
-  parser.parse(fmt::format("dsys {} break", problem.name), words);
+  parser.parse(fmt::format("dsys {} break", problem.name), args);
   options.jobs = cores();
   if (!trace_word.empty()) options.form = trace_form(trace_word);
   options.lanes = lanes.choice();
@@ -428,7 +429,7 @@ int break_command(const problem::Problem& problem, const LiveVerbs* live, const 
     return finished(terminal, break_flaw(problem, options, terminal));
   if (!options.save.empty()) refuse_on_engine("save");
   return finished(terminal,
-                  EngineWords::built_in(live).break_flaw(engine.options, options, terminal));
+                  EngineArgs::built_in(live).break_flaw(engine.options, options, terminal));
 }
 
 Json flaw_json(const properties::Flaw& flaw, std::span<const properties::Exposure> exposures) {

@@ -436,14 +436,14 @@ void choose_seeds_or_searches(const OptionParser& parser, CheckOptions& options)
 
 }  // namespace
 
-int check_command(const problem::Problem& problem, const Words& words) {
+int check_command(const problem::Problem& problem, const Args& args) {
   OptionParser parser(
       fmt::format("Runs many seeds of the scenarios of {}, and tries every order of events in its "
                   "explorations. "
                   "With --seeds or --scenario only the one, with --explore only the other.",
                   problem.title));
-  RunWords run;
-  PlayerWords player;
+  RunArgs run;
+  ImplementationArgs implementation_args;
   CheckOptions options;
   std::string seeds = "100";
   std::string first = "1";
@@ -452,7 +452,7 @@ int check_command(const problem::Problem& problem, const Words& words) {
   std::string jobs = std::to_string(cores());
   run.add_to(parser, false);
   parser.add_option("--scenario", "NAME|FILE", options.scenario, "a scenario or a file; none: all");
-  player.add_to(parser, problem);
+  implementation_args.add_to(parser, problem);
   parser.add_option("--seeds", "N", seeds, "how many seeds");
   parser.add_option("--seed", "S", first, "the first seed");
   parser.add_flag("--every-fault", options.every_fault,
@@ -468,11 +468,12 @@ int check_command(const problem::Problem& problem, const Words& words) {
   parser.add_flag("--json", options.json, "one JSON document");
   visualizer::DiagramOptions diagrams;
   add_diagram_options(parser, diagrams);
-  parser.parse(fmt::format("dsys {} check", problem.name), words);
+  parser.parse(fmt::format("dsys {} check", problem.name), args);
   diagrams.settle(options.json);
   terminal::Terminal terminal;
-  player.yield_scenario_file(options.scenario);
-  const auto implementation = player.named(problem, parser, options.scenario, terminal);
+  implementation_args.yield_scenario_file(options.scenario);
+  const auto implementation =
+      implementation_args.named(problem, parser, options.scenario, terminal);
   if (!implementation) return finished(terminal, exit_violation);
   options.implementation = *implementation;
   check_together(parser, options);

@@ -33,10 +33,10 @@ namespace dsys::cli {
 namespace {
 
 // What could stand where a word is begun.
-struct Offers {
+struct Completions {
   std::string begun;
   std::string before{};  // that stays in front of each: --scenario=
-  Words lines{};
+  Args lines{};
   std::string_view otherwise{};
 
   void add(std::string_view word, std::string_view meaning = {}) {
@@ -56,12 +56,12 @@ bool takes_kind(const OptionUsage& option, std::string_view kind) {
 
 // The choices of an option whose help is nothing but their list, before any remark: "of the
 // schedule: story, messages or all", "one of cpp, go, java; python if it is not given".
-Words choices_in(std::string help) {
+Args choices_in(std::string help) {
   help = help.substr(0, help.find_first_of(";("));
   if (const auto colon = help.rfind(": "); colon != std::string::npos) help.erase(0, colon + 2);
   if (help.starts_with("one of ")) help.erase(0, help.find("of ") + 3);
   if (const auto last = help.rfind(" or "); last != std::string::npos) help.replace(last, 3, ",");
-  Words choices;
+  Args choices;
   std::istringstream parts(help);
   for (std::string part; std::getline(parts >> std::ws, part, ',');) {
     part.erase(part.find_last_not_of(' ') + 1);
@@ -70,29 +70,31 @@ Words choices_in(std::string help) {
     }
     choices.push_back(part);
   }
-  return choices.size() > 1 ? choices : Words{};
+  return choices.size() > 1 ? choices : Args{};
 }
 
-void offer_flaws(const problem::Problem& problem, std::string_view before, Offers& offers) {
+void offer_flaws(const problem::Problem& problem, std::string_view before,
+                 Completions& completions) {
   const std::string own = fmt::format("{}.", problem.name);
-  const bool is_long = offers.begun.starts_with(fmt::format("{}{}", before, own));
+  const bool is_long = completions.begun.starts_with(fmt::format("{}{}", before, own));
   for (const properties::Flaw& flaw : problem.flaws) {
     const bool is_cut = !is_long && flaw.id.starts_with(own);
-    offers.add(fmt::format("{}{}", before, flaw.id.substr(is_cut ? own.size() : 0)), flaw.story);
+    completions.add(fmt::format("{}{}", before, flaw.id.substr(is_cut ? own.size() : 0)),
+                    flaw.story);
   }
 }
 
-void offer_players(const problem::Problem& problem, Offers& offers) {
-  offers.add("reference", "the answer");
-  offers.add("exec:", "a command of yours");
-  for (const problem::Alternative& one : problem.alternatives) offers.add(one.name, one.title);
-  if (offers.begun.starts_with("flaw:")) return offer_flaws(problem, "flaw:", offers);
-  offers.add("flaw:", "a wrong answer");
+void offer_implementations(const problem::Problem& problem, Completions& completions) {
+  completions.add("reference", "the answer");
+  completions.add("exec:", "a command of yours");
+  for (const problem::Alternative& one : problem.alternatives) completions.add(one.name, one.title);
+  if (completions.begun.starts_with("flaw:")) return offer_flaws(problem, "flaw:", completions);
+  completions.add("flaw:", "a wrong answer");
 }
 
 // Each by as many words of its head as tell it from those before it.
-void offer_sections(const problem::Problem& problem, Offers& offers) {
-  Words earlier;
+void offer_sections(const problem::Problem& problem, Completions& completions) {
+  Args earlier;
   for (const terminal::Section& section : terminal::sections_of(problem.reading)) {
     const std::string head = to_lower(section.head);
     std::size_t end = head.find_first_of(" ,:");
@@ -102,57 +104,59 @@ void offer_sections(const problem::Problem& problem, Offers& offers) {
     while (end != std::string::npos && std::any_of(earlier.begin(), earlier.end(), begins_alike)) {
       end = head.find(' ', end + 1);
     }
-    offers.add(head.substr(0, end), section.head);
+    completions.add(head.substr(0, end), section.head);
     earlier.push_back(head);
   }
 }
 
-void offer_of_grade(const problem::Problem& problem, const OptionUsage& option, Offers& offers) {
+void offer_of_grade(const problem::Problem& problem, const OptionUsage& option,
+                    Completions& completions) {
   std::size_t number = 0;
   for (const problem::Stage& stage : problem.rubric.stages) {
-    if (option.name == "--stage") offers.add(std::to_string(++number), stage.title);
+    if (option.name == "--stage") completions.add(std::to_string(++number), stage.title);
     if (option.name != "--group") continue;
-    for (const problem::Group& group : stage.groups) offers.add(group.id, group.name);
+    for (const problem::Group& group : stage.groups) completions.add(group.id, group.name);
   }
 }
 
-void offer_of_problem(const problem::Problem& problem, const OptionUsage& option, Offers& offers) {
+void offer_of_problem(const problem::Problem& problem, const OptionUsage& option,
+                      Completions& completions) {
   const std::string& name = option.name;
   if (takes_kind(option, "SCENARIO") || (name == "--scenario" && takes_kind(option, "NAME"))) {
-    for (const simulator::Scenario& one : problem.scenarios) offers.add(one.name, one.title);
+    for (const simulator::Scenario& one : problem.scenarios) completions.add(one.name, one.title);
   }
-  if (takes_kind(option, "FLAW") || name == "--flaw") offer_flaws(problem, "", offers);
-  if (takes_kind(option, "IMPL")) offer_players(problem, offers);
-  if (name == "--section") offer_sections(problem, offers);
-  if (name == "--engine") offers.add(problem.engine);
+  if (takes_kind(option, "FLAW") || name == "--flaw") offer_flaws(problem, "", completions);
+  if (takes_kind(option, "IMPL")) offer_implementations(problem, completions);
+  if (name == "--section") offer_sections(problem, completions);
+  if (name == "--engine") completions.add(problem.engine);
   if (name == "--explore") {
-    offers.add("all");
+    completions.add("all");
     for (const model_checker::Exploration& one : problem.explorations)
-      offers.add(one.name, one.title);
+      completions.add(one.name, one.title);
   }
   if (name == "--property") {
     for (const properties::Property& one : problem.properties)
-      offers.add(one.text.id, one.text.name);
+      completions.add(one.text.id, one.text.name);
   }
-  offer_of_grade(problem, option, offers);
+  offer_of_grade(problem, option, completions);
 }
 
-void offer_problems(const Commands& commands, Offers& offers) {
+void offer_problems(const Commands& commands, Completions& completions) {
   for (const PlannedProblem& one : commands.problems) {
-    const bool is_alias = !one.alias.empty() && !one.name.starts_with(offers.begun);
-    offers.add(is_alias ? one.alias : one.name, one.title);
+    const bool is_alias = !one.alias.empty() && !one.name.starts_with(completions.begun);
+    completions.add(is_alias ? one.alias : one.name, one.title);
   }
 }
 
 void offer_values(const Commands& commands, const problem::Problem* problem,
-                  const OptionUsage& option, Offers& offers) {
-  if (problem != nullptr) offer_of_problem(*problem, option, offers);
-  if (takes_kind(option, "PROBLEM")) offer_problems(commands, offers);
-  if (offers.lines.empty()) {
-    for (const std::string& choice : choices_in(option.help)) offers.add(choice);
+                  const OptionUsage& option, Completions& completions) {
+  if (problem != nullptr) offer_of_problem(*problem, option, completions);
+  if (takes_kind(option, "PROBLEM")) offer_problems(commands, completions);
+  if (completions.lines.empty()) {
+    for (const std::string& choice : choices_in(option.help)) completions.add(choice);
   }
-  if (takes_kind(option, "DIR")) offers.otherwise = ":folders";
-  if (takes_kind(option, "FILE") || takes_kind(option, "CMD")) offers.otherwise = ":files";
+  if (takes_kind(option, "DIR")) completions.otherwise = ":folders";
+  if (takes_kind(option, "FILE") || takes_kind(option, "CMD")) completions.otherwise = ":files";
 }
 
 // --- The place in the command line ---
@@ -167,7 +171,7 @@ const OptionUsage* option_with_value(const Usage& usage, std::string_view name) 
 
 // Whose value comes after these arguments: an option's, or a word that stands alone; null:
 // nobody's.
-const OptionUsage* awaited_after(const Usage& usage, const Words& arguments) {
+const OptionUsage* awaited_after(const Usage& usage, const Args& arguments) {
   const OptionUsage* open = nullptr;
   std::size_t alone = 0;
   for (const std::string& word : arguments) {
@@ -183,74 +187,78 @@ const OptionUsage* awaited_after(const Usage& usage, const Words& arguments) {
 }
 
 void offer_arguments(const Commands& commands, const problem::Problem* problem, const Usage& usage,
-                     const Words& arguments, Offers& offers) {
+                     const Args& arguments, Completions& completions) {
   const OptionUsage* awaited = awaited_after(usage, arguments);
   const bool may_be_option = awaited == nullptr || awaited->name.empty();
-  if (may_be_option && offers.begun.starts_with('-')) {
-    const std::size_t sign = offers.begun.find('=');
-    awaited = sign == std::string::npos ? nullptr
-                                        : option_with_value(usage, offers.begun.substr(0, sign));
+  if (may_be_option && completions.begun.starts_with('-')) {
+    const std::size_t sign = completions.begun.find('=');
+    awaited = sign == std::string::npos
+                  ? nullptr
+                  : option_with_value(usage, completions.begun.substr(0, sign));
     if (awaited != nullptr) {
-      offers.before = offers.begun.substr(0, sign + 1);
-      offers.begun.erase(0, sign + 1);
+      completions.before = completions.begun.substr(0, sign + 1);
+      completions.begun.erase(0, sign + 1);
     }
   }
-  if (awaited != nullptr) return offer_values(commands, problem, *awaited, offers);
+  if (awaited != nullptr) return offer_values(commands, problem, *awaited, completions);
   for (const OptionUsage& option : usage.options) {
-    if (!option.name.empty()) offers.add(option.name, option.help);
+    if (!option.name.empty()) completions.add(option.name, option.help);
   }
-  offers.add("--help", "lists the options");
+  completions.add("--help", "lists the options");
 }
 
-void offer_verbs(const Commands& commands, const Words& path, Offers& offers) {
-  if (path.empty()) offer_problems(commands, offers);
-  for (const VerbSummary& verb : commands.verbs_after(path)) offers.add(verb.name, verb.summary);
+void offer_subcommands(const Commands& commands, const Args& path, Completions& completions) {
+  if (path.empty()) offer_problems(commands, completions);
+  for (const SubcommandSummary& subcommand : commands.subcommands_after(path))
+    completions.add(subcommand.name, subcommand.summary);
 }
 
 // After `dsys help`, `dsys help raft` or `dsys raft help`.
-void offer_topics(const Commands& commands, Words path, Offers& offers) {
+void offer_topics(const Commands& commands, Args path, Completions& completions) {
   if (path.empty()) {
-    offer_problems(commands, offers);
+    offer_problems(commands, completions);
     for (const PlannedProblem& one : commands.problems) {  // of which `help` tells
       if (path.empty() && one.problem != nullptr) path.emplace_back(one.name);
     }
   }
   if (path.size() != 1 || commands.problem_of(path[0]) == nullptr) return;
-  offer_verbs(commands, path, offers);
-  for (const std::string_view topic : help_topic_names()) offers.add(topic);
+  offer_subcommands(commands, path, completions);
+  for (const std::string_view topic : help_topic_names()) completions.add(topic);
 }
 
-void offer_after(const Commands& commands, Words typed, Offers& offers) {
+void offer_after(const Commands& commands, Args typed, Completions& completions) {
   const problem::Problem* const problem = typed.empty() ? nullptr : commands.problem_of(typed[0]);
-  const std::size_t verb_at = problem == nullptr ? 0 : 1;
-  if (typed.size() > verb_at && typed[verb_at] == "help") {
+  const std::size_t subcommand_at = problem == nullptr ? 0 : 1;
+  if (typed.size() > subcommand_at && typed[subcommand_at] == "help") {
     std::erase(typed, "help");
-    return offer_topics(commands, typed, offers);
+    return offer_topics(commands, typed, completions);
   }
-  const std::string& verb = typed.size() > verb_at ? typed[verb_at] : offers.begun;
-  if (problem != nullptr && verb.starts_with('-')) typed.insert(typed.begin() + 1, "demo");
-  Words path;
+  const std::string& subcommand =
+      typed.size() > subcommand_at ? typed[subcommand_at] : completions.begun;
+  if (problem != nullptr && subcommand.starts_with('-')) typed.insert(typed.begin() + 1, "demo");
+  Args path;
   for (auto word = typed.begin(); word != typed.end() && !word->starts_with('-');) {
     path.push_back(*word++);
     if (const std::optional<Usage> usage = commands.usage_of(path)) {
-      return offer_arguments(commands, problem, *usage, {word, typed.end()}, offers);
+      return offer_arguments(commands, problem, *usage, {word, typed.end()}, completions);
     }
   }
   if (path != typed) return;
-  offer_verbs(commands, path, offers);
-  if (path.size() == verb_at) offers.add("help", "about a verb, faults or scenarios");
-  if (!path.empty() || offers.begun.empty()) return;
-  offers.add("--help", "lists problems and verbs");
-  offers.add("--version", "says version and commit");
+  offer_subcommands(commands, path, completions);
+  if (path.size() == subcommand_at) completions.add("help", "about a verb, faults or scenarios");
+  if (!path.empty() || completions.begun.empty()) return;
+  completions.add("--help", "lists problems and verbs");
+  completions.add("--version", "says version and commit");
 }
 
-int print_completions(const Commands& commands, Words typed, terminal::Terminal& terminal) {
+int print_completions(const Commands& commands, Args typed, terminal::Terminal& terminal) {
   if (typed.empty()) typed.emplace_back();
-  Offers offers{.begun = typed.back()};
+  Completions completions{.begun = typed.back()};
   typed.pop_back();
-  offer_after(commands, std::move(typed), offers);
-  for (const std::string& line : offers.lines) terminal.line(line);
-  if (offers.lines.empty() && !offers.otherwise.empty()) terminal.line(offers.otherwise);
+  offer_after(commands, std::move(typed), completions);
+  for (const std::string& line : completions.lines) terminal.line(line);
+  if (completions.lines.empty() && !completions.otherwise.empty())
+    terminal.line(completions.otherwise);
   return exit_fine;
 }
 
@@ -263,10 +271,10 @@ int print_completion_script(std::string_view shell, terminal::Terminal& terminal
 
 }  // namespace
 
-int completion_command(const Commands& commands, const Words& words) {
+int completion_command(const Commands& commands, const Args& args) {
   terminal::Terminal terminal;
-  if (!words.empty() && words[0] == "--of") {  // whatever follows is no option of this command
-    const Words typed(words.begin() + 1, words.end());
+  if (!args.empty() && args[0] == "--of") {  // whatever follows is no option of this command
+    const Args typed(args.begin() + 1, args.end());
     return finished(terminal, print_completions(commands, typed, terminal));
   }
   OptionParser parser("Prints what lets a shell complete the words of dsys.");
@@ -277,7 +285,7 @@ int completion_command(const Commands& commands, const Words& words) {
       "  eval \"$(dsys completion bash)\"     ~/.bashrc\n"
       "  eval \"$(dsys completion zsh)\"      ~/.zshrc, after compinit\n"
       "  dsys completion fish | source      ~/.config/fish/config.fish");
-  parser.parse("dsys completion", words);
+  parser.parse("dsys completion", args);
   return finished(terminal, print_completion_script(shell, terminal));
 }
 

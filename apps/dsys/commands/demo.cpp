@@ -2,8 +2,8 @@
 #include "apps/dsys/commands/demo.hpp"
 
 #include "apps/dsys/commands/commands.hpp"
-#include "apps/dsys/commands/own_verb.hpp"
-#include "apps/dsys/live_verbs.hpp"
+#include "apps/dsys/commands/custom_subcommand.hpp"
+#include "apps/dsys/engine_subcommands.hpp"
 #include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/output/problem_summary.hpp"
 #include "apps/dsys/output/replay.hpp"
@@ -42,7 +42,8 @@ namespace {
 // A demo is to be read on one screen or two.
 constexpr std::size_t demo_story_lines_max = 60;
 
-void print_setting(const Chosen& chosen, const DemoOptions& options, terminal::Terminal& terminal) {
+void print_setting(const ChosenRun& chosen, const DemoOptions& options,
+                   terminal::Terminal& terminal) {
   const simulator::Scenario& scenario = *chosen.scenario;
   terminal.paragraph(terminal.styled(
       terminal::Style::faint,
@@ -52,8 +53,9 @@ void print_setting(const Chosen& chosen, const DemoOptions& options, terminal::T
 }
 
 // Its point, and what one needs to follow it. A story has its setting at the end.
-void print_head(const problem::Problem& problem, const Chosen& chosen, const DemoOptions& options,
-                const properties::RunStart& run_start, terminal::Terminal& terminal) {
+void print_head(const problem::Problem& problem, const ChosenRun& chosen,
+                const DemoOptions& options, const properties::RunStart& run_start,
+                terminal::Terminal& terminal) {
   const simulator::Scenario& scenario = *chosen.scenario;
   terminal.paragraph(terminal.styled(terminal::Style::strong,
                                      fmt::format("{}: {}", problem.title, scenario.title)));
@@ -94,7 +96,7 @@ void print_head(const problem::Problem& problem, const Chosen& chosen, const Dem
 // Runs the scenario, and hands each entry on as it happens: a long trace is larger than the memory.
 class Showing final : public Observer {
  public:
-  Showing(const problem::Problem& problem, const Chosen& chosen, const DemoOptions& options,
+  Showing(const problem::Problem& problem, const ChosenRun& chosen, const DemoOptions& options,
           terminal::Terminal& terminal)
       : problem_(problem), chosen_(chosen), options_(options), terminal_(terminal) {}
 
@@ -230,7 +232,7 @@ class Showing final : public Observer {
   }
 
   const problem::Problem& problem_;
-  const Chosen& chosen_;
+  const ChosenRun& chosen_;
   const DemoOptions& options_;
   terminal::Terminal& terminal_;
   problem::RunRequest request_{.scenario = options_.scenario,
@@ -250,11 +252,11 @@ class Showing final : public Observer {
 // --- The command line ---
 
 // Whether the command line has the word `demo`, or no verb at all.
-enum class DemoVerb : bool { implied, named };
+enum class DemoSubcommand : bool { implied, named };
 
 // Whether the problem's own demo is meant, and no run of a scenario.
-bool means_own_demo(const problem::Problem& problem, DemoVerb verb, const DemoOptions& options,
-                    const problem::OwnValues& own) {
+bool means_own_demo(const problem::Problem& problem, DemoSubcommand subcommand,
+                    const DemoOptions& options, const problem::CustomValues& own) {
   const bool is_run =
       !options.scenario.empty() || !options.run.faults.empty() || options.run.script ||
       !options.run.absent.empty() || options.lanes == narration::LaneChoice::always ||
@@ -268,15 +270,16 @@ bool means_own_demo(const problem::Problem& problem, DemoVerb verb, const DemoOp
                     "program",
                     flag, problem.name));
   }
-  return problem.own_demo && !is_run && !(problem.demo_is_a_run && verb == DemoVerb::named);
+  return problem.own_demo && !is_run &&
+         !(problem.demo_is_a_run && subcommand == DemoSubcommand::named);
 }
 
 // The command line of a demo, read.
-struct DemoWords {
+struct DemoArgs {
   OptionParser parser;
-  RunWords run;
-  PlayerWords player;
-  EngineWords engine;
+  RunArgs run;
+  ImplementationArgs implementation_args;
+  EngineArgs engine;
   visualizer::DiagramOptions diagrams;
   DemoOptions options;
   std::string trace = "story";
@@ -285,17 +288,17 @@ struct DemoWords {
   LaneFlags lanes;
   bool each_verdict = false;
   bool list = false;
-  OwnOptions own_options;
-  problem::OwnValues own;
+  CustomOptions own_options;
+  problem::CustomValues own;
 
-  DemoWords(const problem::Problem& problem, Words words)
+  DemoArgs(const problem::Problem& problem, Args args)
       : parser(fmt::format("Runs a scenario of {} and prints its trace.", problem.title)) {
     run.add_to(parser, true);
     parser.add_option("--scenario", "NAME|FILE", options.scenario,
                       "which scenario (see --list), or a file with one: `dsys help scenarios`");
     parser.add_flag("--list", list, "list the scenarios, properties and flaws");
-    player.add_to(parser, problem);
-    engine.add_to(parser, problem, words);
+    implementation_args.add_to(parser, problem);
+    engine.add_to(parser, problem, args);
     parser.add_option("--trace", "FORM", trace, "story, messages, all, json or none");
     lanes.add_to(parser);
     parser.add_flag("--verdicts", each_verdict, "every guarantee and witness by its name");
@@ -306,13 +309,13 @@ struct DemoWords {
               "--metrics", options.metrics,
               "what Prometheus would read; --metrics PORT serves it during a run on the engine")
           .excludes("--json");
-      engine.take_metrics_port(words);
+      engine.take_metrics_port(args);
     }
     parser.add_option("--out", "FILE", out, "write to a file");
     parser.add_option("--replay", "FILE", replayed, "a way that a search has found and saved");
     add_diagram_options(parser, diagrams);
     if (problem.own_demo) own_options.add_to(parser, *problem.own_demo);
-    parser.parse(fmt::format("dsys {} demo", problem.name), words);
+    parser.parse(fmt::format("dsys {} demo", problem.name), args);
     own = own_options.values();
     options.lanes = lanes.choice();
     if (each_verdict) options.verdicts = narration::VerdictForm::each;
@@ -324,15 +327,16 @@ struct DemoWords {
   }
 
   // False if a folder does not build, which the terminal is told.
-  bool name_players(const problem::Problem& problem, terminal::Terminal& terminal) {
-    const auto implementation = player.named(problem, parser, options.scenario, terminal);
+  bool choose_implementation(const problem::Problem& problem, terminal::Terminal& terminal) {
+    const auto implementation =
+        implementation_args.named(problem, parser, options.scenario, terminal);
     if (implementation) options.implementation = *implementation;
     return implementation.has_value();
   }
 };
 
 // In place of the text, but beside what programs read.
-int drawn_demo(const problem::Problem& problem, DemoWords& said, terminal::Terminal& terminal) {
+int drawn_demo(const problem::Problem& problem, DemoArgs& said, terminal::Terminal& terminal) {
   DemoOptions& options = said.options;
   for (const auto& [flag, values] : said.own) {
     if (values.empty()) continue;
@@ -347,10 +351,10 @@ int drawn_demo(const problem::Problem& problem, DemoWords& said, terminal::Termi
   return said.diagrams.is_beside_json ? demo(problem, options, terminal) : status;
 }
 
-int simulated_demo(const problem::Problem& problem, DemoVerb verb, DemoWords& said,
+int simulated_demo(const problem::Problem& problem, DemoSubcommand subcommand, DemoArgs& said,
                    terminal::Terminal& terminal) {
   const DemoOptions& options = said.options;
-  if (!said.list && !said.name_players(problem, terminal)) return exit_violation;
+  if (!said.list && !said.choose_implementation(problem, terminal)) return exit_violation;
   // The messages of a program come slowly.
   const bool trickles =
       problem::is_program(options.implementation) && options.form == narration::TraceForm::messages;
@@ -368,14 +372,15 @@ int simulated_demo(const problem::Problem& problem, DemoVerb verb, DemoWords& sa
     return options.json ? replay(problem, way, terminal) : status;
   }
   if (said.diagrams.are_wanted()) return drawn_demo(problem, said, terminal);
-  if (!means_own_demo(problem, verb, options, said.own)) return demo(problem, options, terminal);
+  if (!means_own_demo(problem, subcommand, options, said.own))
+    return demo(problem, options, terminal);
   if (!said.run.nodes.empty()) said.own["nodes"] = {said.run.nodes};
   said.own["seed"] = {std::to_string(options.run.seed)};
   show_own(problem, *problem.own_demo, said.own, options.json, terminal);
   return exit_fine;
 }
 
-int live_demo(const problem::Problem& problem, const LiveVerbs& live, DemoWords& said,
+int live_demo(const problem::Problem& problem, const EngineSubcommands& live, DemoArgs& said,
               terminal::Terminal& terminal) {
   if (said.list) return live.list(said.engine.options, said.options.json, terminal);
   if (!said.replayed.empty()) refuse_on_engine("replay");
@@ -387,15 +392,15 @@ int live_demo(const problem::Problem& problem, const LiveVerbs& live, DemoWords&
   for (const auto& [flag, values] : said.own) {
     if (!values.empty()) refuse_on_engine(flag);
   }
-  if (said.options.scenario.empty() && live.has_scenario(said.player.place)) {
-    std::swap(said.options.scenario, said.player.place);
+  if (said.options.scenario.empty() && live.has_scenario(said.implementation_args.place)) {
+    std::swap(said.options.scenario, said.implementation_args.place);
   }
-  if (!said.name_players(problem, terminal)) return exit_violation;
+  if (!said.choose_implementation(problem, terminal)) return exit_violation;
   return live.demo(said.engine.options, said.options, terminal);
 }
 
 // Throws UsageError if the word names a scenario that the simulator does not have.
-void check_simulated(const problem::Problem& problem, const LiveVerbs* live,
+void check_simulated(const problem::Problem& problem, const EngineSubcommands* live,
                      std::string_view word) {
   if (live == nullptr || word.empty() || find_scenario(problem, word) != nullptr) return;
   if (!live->has_scenario(word)) return;
@@ -403,30 +408,30 @@ void check_simulated(const problem::Problem& problem, const LiveVerbs* live,
                                in_quotes(word), problem.engine));
 }
 
-int run_demo(const problem::Problem& problem, const LiveVerbs* live, DemoVerb verb,
-             const Words& words) {
-  DemoWords said(problem, words);
-  said.player.yield_scenario_file(said.options.scenario);
+int run_demo(const problem::Problem& problem, const EngineSubcommands* live,
+             DemoSubcommand subcommand, const Args& args) {
+  DemoArgs said(problem, args);
+  said.implementation_args.yield_scenario_file(said.options.scenario);
   const std::string& scenario = said.options.scenario;
   const auto terminal = said.out.empty() ? std::make_unique<terminal::Terminal>()
                                          : std::make_unique<terminal::Terminal>("--out", said.out);
   if (said.engine.options.are_given()) {
-    return finished(*terminal, live_demo(problem, EngineWords::built_in(live), said, *terminal));
+    return finished(*terminal, live_demo(problem, EngineArgs::built_in(live), said, *terminal));
   }
   if (names_scenario_file(problem, scenario)) {
     const problem::Problem with_file = with_scenario_file(problem, scenario);
     said.options.scenario = one_scenario_named(with_file, scenario).name;
-    return finished(*terminal, simulated_demo(with_file, verb, said, *terminal));
+    return finished(*terminal, simulated_demo(with_file, subcommand, said, *terminal));
   }
-  check_simulated(problem, live, scenario.empty() ? said.player.place : scenario);
-  return finished(*terminal, simulated_demo(problem, verb, said, *terminal));
+  check_simulated(problem, live, scenario.empty() ? said.implementation_args.place : scenario);
+  return finished(*terminal, simulated_demo(problem, subcommand, said, *terminal));
 }
 
 }  // namespace
 
 int demo(const problem::Problem& problem, DemoOptions options, terminal::Terminal& terminal) {
   if (options.scenario.empty()) options.scenario = problem.default_scenario;
-  const Chosen chosen{
+  const ChosenRun chosen{
       .scenario = &scenario_named(problem, options.scenario),
       .implementation = problem::implementation_named(problem, options.implementation)};
   options.scenario = chosen.scenario->name;
@@ -440,12 +445,13 @@ int demo(const problem::Problem& problem, DemoOptions options, terminal::Termina
   return result.is_fine() ? exit_fine : exit_violation;
 }
 
-int demo_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
-  return run_demo(problem, live, DemoVerb::named, words);
+int demo_command(const problem::Problem& problem, const EngineSubcommands* live, const Args& args) {
+  return run_demo(problem, live, DemoSubcommand::named, args);
 }
 
-int verbless_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
-  return run_demo(problem, live, DemoVerb::implied, words);
+int verbless_command(const problem::Problem& problem, const EngineSubcommands* live,
+                     const Args& args) {
+  return run_demo(problem, live, DemoSubcommand::implied, args);
 }
 
 }  // namespace dsys::cli

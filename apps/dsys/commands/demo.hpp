@@ -12,7 +12,7 @@
 
 namespace dsys::cli {
 
-struct Chosen {
+struct ChosenRun {
   const simulator::Scenario* scenario = nullptr;
   problem::ImplementationChoice implementation;
 };

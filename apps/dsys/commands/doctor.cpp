@@ -35,7 +35,7 @@ Finding examine(const System& system) {
   Finding finding{system, system.find()};
   if (!finding.found || !finding.found->version.empty()) return finding;
   try {
-    net::Site site{std::string(system.title)};
+    net::RunResources site{std::string(system.title)};
     finding.found->version = version_in(site.run_tool({finding.found->place, "--version"}));
   } catch (const ExternalError& failure) {
     finding.trouble = failure.what();
@@ -89,13 +89,13 @@ int doctor(bool json, terminal::Terminal& terminal) {
 }  // namespace
 }  // namespace dsys::engines
 
-int dsys::cli::doctor_command(const Words& words) {
+int dsys::cli::doctor_command(const Args& args) {
   OptionParser parser(
       "Says which real systems are installed, how to get the others, and what runs on\neach, such "
       "as `dsys lock demo --engine etcd`.");
   bool json = false;
   parser.add_flag("--json", json, "one JSON document");
-  parser.parse("dsys doctor", words);
+  parser.parse("dsys doctor", args);
   terminal::Terminal terminal;
   return finished(terminal, engines::doctor(json, terminal));
 }

@@ -47,7 +47,7 @@ namespace dsys::cli {
 namespace {
 
 // The options of `grade` that are only for a class.
-struct ClassWords {
+struct ClassArgs {
   grading::ClassOptions options;
   std::string sandbox;
   std::string time_limit = std::to_string(grading::time_of_student / 1s);
@@ -102,7 +102,7 @@ struct ClassWords {
 };
 
 // What a grade runs, and what it asks.
-struct GradeWords {
+struct GradeArgs {
   std::string implementation;
   std::string stage;
   std::string pass = std::to_string(grading::pass_percent);
@@ -144,7 +144,7 @@ struct GradeWords {
 };
 
 // What a grade tells, and where.
-void add_grade_forms(OptionParser& parser, GradeWords& grade, grading::GradeOptions& options,
+void add_grade_forms(OptionParser& parser, GradeArgs& grade, grading::GradeOptions& options,
                      grading::ReportOptions& reports) {
   parser.add_flag("--hint", grade.hint, "a second hint for each loss");
   parser.add_flag("--no-hints", "no hint at all").excludes("--hint");
@@ -225,14 +225,14 @@ int grade_program(const problem::Problem& problem, const grading::GradeOptions& 
 
 }  // namespace
 
-int grade_command(const problem::Problem& problem, const Words& words) {
+int grade_command(const problem::Problem& problem, const Args& args) {
   OptionParser parser(
       fmt::format("Grades a program that plays a {} of {}, out of 100; or those of a class.",
                   problem.role, problem.name));
   grading::GradeOptions options;
   grading::ReportOptions reports;
-  GradeWords grade;
-  ClassWords of_class;
+  GradeArgs grade;
+  ClassArgs of_class;
   std::vector<std::string>& folders = of_class.options.folders;
   parser.add_option("dir", "DIR", folders, "the folder with its dsys.json; a class: class/*")
       .variadic();
@@ -241,7 +241,7 @@ int grade_command(const problem::Problem& problem, const Words& words) {
   of_class.add_to(parser);
   visualizer::DiagramOptions diagrams;
   add_diagram_options(parser, diagrams);
-  parser.parse(fmt::format("dsys {} grade", problem.name), words);
+  parser.parse(fmt::format("dsys {} grade", problem.name), args);
   diagrams.settle(reports.json);
   if ((folders.empty() ? 0U : 1U) + parser.count("--exec") + parser.count("--impl") > 1) {
     throw UsageError("a folder, --exec and --impl: each say what is graded; give one");
@@ -264,26 +264,25 @@ int grade_command(const problem::Problem& problem, const Words& words) {
 }
 
 // `dsys grade DIR`: the folder says which problem it answers; of a class, most folders do.
-int grade_folder_command(std::span<const PlannedProblem> problems, const Words& words) {
-  const bool asks = std::any_of(words.begin(), words.end(), [](const std::string& word) {
+int grade_folder_command(std::span<const PlannedProblem> problems, const Args& args) {
+  const bool asks = std::any_of(args.begin(), args.end(), [](const std::string& word) {
     return word == "--help" || word == "-h";
   });
   if (asks) return general_help_command(problems, {"grade"});
-  const bool names_program = std::any_of(words.begin(), words.end(), [](const std::string& word) {
-    return word.starts_with("--exec");
-  });
+  const bool names_program = std::any_of(
+      args.begin(), args.end(), [](const std::string& word) { return word.starts_with("--exec"); });
   if (names_program) throw UsageError("grade --exec: say of which problem: dsys PROBLEM grade");
-  Words folders = words;
+  Args folders = args;
   std::erase_if(folders, [](const std::string& word) {
     std::error_code ignored;
     return !std::filesystem::is_directory(word, ignored);
   });
   if (const auto problem = grading::commonest_problem(folders)) {
-    return grade_command(problem_named(problems, *problem).problem(), words);
+    return grade_command(problem_named(problems, *problem).problem(), args);
   }
   const auto first = [&](const auto& is_it) {
-    const auto found = std::find_if(words.begin(), words.end(), is_it);
-    return found == words.end() ? std::string() : *found;
+    const auto found = std::find_if(args.begin(), args.end(), is_it);
+    return found == args.end() ? std::string() : *found;
   };
   std::string folder =
       first([](const std::string& word) { return std::filesystem::exists(word + "/dsys.json"); });
@@ -293,7 +292,7 @@ int grade_folder_command(std::span<const PlannedProblem> problems, const Words& 
     });
   }
   const starter_kits::Kit kit = starter_kits::read_kit(folder.empty() ? "." : folder);
-  return grade_command(problem_named(problems, kit.problem).problem(), words);
+  return grade_command(problem_named(problems, kit.problem).problem(), args);
 }
 
 }  // namespace dsys::cli

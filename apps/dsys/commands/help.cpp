@@ -61,18 +61,19 @@ std::string fields_of(const node_protocol::NamedType& type) {
 }
 
 void print_events(const problem::Problem& problem, terminal::Terminal& terminal) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 4> verbs{
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 4> subcommands{
       {{"emits", "outputs"},
        {"sends, receives, loses", "messages"},
        {"fires", "timers"},
        {"writes", "records"}}};
   const auto groups = node_protocol::groups_of(*problem.all_types, {});
-  for (const auto& [verb, group_name] : verbs) {
+  for (const auto& [subcommand, group_name] : subcommands) {
     for (const node_protocol::TypeGroup& group : groups) {
       if (group.name != group_name) continue;
       std::vector<std::string> types;
       for (const node_protocol::NamedType& type : group.types) types.push_back(fields_of(type));
-      terminal.labeled(fmt::format("  {:<23} ", verb), fmt::format("{}", fmt::join(types, ", ")));
+      terminal.labeled(fmt::format("  {:<23} ", subcommand),
+                       fmt::format("{}", fmt::join(types, ", ")));
     }
   }
   terminal.line("  syncs, restarts         alone");
@@ -279,7 +280,7 @@ constexpr std::array<
 std::string own_demo_help(const problem::Problem& problem) {
   if (!problem.own_demo || problem.own_demo->options.empty()) return {};
   std::string text = fmt::format("\nOptions of `dsys {}` alone:\n", problem.name);
-  for (const problem::OwnOption& option : problem.own_demo->options) {
+  for (const problem::CustomOption& option : problem.own_demo->options) {
     std::string help(option.help);
     std::replace(help.begin(), help.end(), '\n', ' ');
     text += fmt::format("  {:<20}  {}\n", fmt::format("{} {}", option.flag, option.value), help);
@@ -290,8 +291,8 @@ std::string own_demo_help(const problem::Problem& problem) {
 std::string problem_help(const problem::Problem& problem) {
   std::string text =
       fmt::format("{}\n\nUsage: dsys {} [VERB] [OPTIONS]\n\n", problem.title, problem.name);
-  for (const VerbSummary& verb : verb_summaries(problem)) {
-    text += fmt::format("  {:<9}  {}\n", verb.name, verb.summary);
+  for (const SubcommandSummary& subcommand : subcommand_summaries(problem)) {
+    text += fmt::format("  {:<9}  {}\n", subcommand.name, subcommand.summary);
   }
   return text + own_demo_help(problem) +
          fmt::format(
@@ -310,20 +311,20 @@ std::vector<std::string_view> help_topic_names() {
   return names;
 }
 
-int help_command(const problem::Problem& problem, const Words& topic) {
-  if (topic.empty()) throw Answered{problem_help(problem)};
+int help_command(const problem::Problem& problem, const Args& topic) {
+  if (topic.empty()) throw EarlyExit{problem_help(problem)};
   for (const auto& [name, print] : help_topics) {
     if (name != topic[0]) continue;
     terminal::Terminal terminal;
     const terminal::Paging paging(terminal);
     return finished(terminal, print(problem, terminal));
   }
-  return call_verb(problem, nullptr, topic[0], {"--help"});
+  return call_subcommand(problem, nullptr, topic[0], {"--help"});
 }
 
 // `dsys help raft demo` or `dsys help demo raft`; `dsys help demo` and `dsys help faults` tell of
 // the first problem that is here, since all are alike.
-int general_help_command(std::span<const PlannedProblem> problems, Words topic) {
+int general_help_command(std::span<const PlannedProblem> problems, Args topic) {
   if (topic.empty()) return list_problems_command(problems, {});
   if (const auto name = problem_with(topic[0]); !name.empty()) topic[0] = name;
   if (find_problem(problems, topic[0]) != nullptr) {

@@ -81,7 +81,7 @@ std::string check_footer() {
 }
 
 // With the options that both verbs have.
-void parse_with_file(OptionParser& parser, const std::string& command, const Words& words,
+void parse_with_file(OptionParser& parser, const std::string& command, const Args& args,
                      history::HistoryOptions& options) {
   std::string memory = std::to_string(default_memory_limit());
   parser.add_option("file", "FILE", options.file, "the history; none, or -: standard input");
@@ -90,7 +90,7 @@ void parse_with_file(OptionParser& parser, const std::string& command, const Wor
   parser.add_option("--memory", "N", memory,
                     "MiB that it takes before it gives up; else 3072,\n"
                     "or 3/4 of a smaller machine or container");
-  parser.parse(command, words);
+  parser.parse(command, args);
   options.memory = parse_integer("--memory", memory, 1, 1'000'000);
   // A search that does not end soon hardly ever does, so only the user makes it longer.
   const bool is_named = parser.count("--memory") > 0;
@@ -98,7 +98,7 @@ void parse_with_file(OptionParser& parser, const std::string& command, const Wor
       is_named ? options.memory : std::min(options.memory, options.search_memory);
 }
 
-int history_check_command(const Words& words) {
+int history_check_command(const Args& args) {
   OptionParser parser(
       "Judges whether a history could be that of a correct object (whether it is\n"
       "linearizable), or of transactions with the isolation that was promised.");
@@ -118,29 +118,29 @@ int history_check_command(const Words& words) {
   parser.add_option("--svg", "FILE", options.svg, "the same as a picture alone");
   parser.add_flag("--json", options.json, "one JSON document");
   parser.footer(check_footer());
-  parse_with_file(parser, "dsys history check", words, options);
+  parse_with_file(parser, "dsys history check", args, options);
   terminal::Terminal terminal;
   return finished(terminal, history::check_history(options, terminal));
 }
 
-int history_sort_command(const Words& words) {
+int history_sort_command(const Args& args) {
   OptionParser parser(
       "Prints the records of a history in the order of their \"time\", which must be that\n"
       "of one clock. Records of one time keep their order.");
   parser.footer("  cat client*.log | dsys history sort | dsys history check --model register");
   history::HistoryOptions options;
-  parse_with_file(parser, "dsys history sort", words, options);
+  parse_with_file(parser, "dsys history sort", args, options);
   terminal::Terminal terminal;
   return finished(terminal, history::sort_history(options, terminal));
 }
 
 }  // namespace
 
-int history_command(const Words& words) {
-  const bool asks = words.empty() || words[0] == "--help" || words[0] == "-h";
-  if (asks) throw Answered{history_help};
-  const VerbWord word(words[0]);
-  const Words rest(words.begin() + 1, words.end());
+int history_command(const Args& args) {
+  const bool asks = args.empty() || args[0] == "--help" || args[0] == "-h";
+  if (asks) throw EarlyExit{history_help};
+  const SubcommandName word(args[0]);
+  const Args rest(args.begin() + 1, args.end());
   if (word == "check") return history_check_command(rest);
   if (word == "sort") return history_sort_command(rest);
   throw UsageError(fmt::format(

@@ -232,7 +232,7 @@ int interview_about(const problem::Problem& problem, const InterviewOptions& opt
 }
 
 InterviewOptions interview_options(std::string_view about, const std::string& name,
-                                   const Words& words) {
+                                   const Args& args) {
   OptionParser parser(fmt::format(
       "Holds a mock interview about {}. You speak aloud, tick what you have said, and are asked "
       "for the rest. It takes some {} minutes, and the next one has other questions. `dsys read "
@@ -256,7 +256,7 @@ InterviewOptions interview_options(std::string_view about, const std::string& na
       "play a script (-: standard input) of lines such as `== Picture`, `say 5:40 "
       "TEXT`, `opinion n`, `step 9`, `said 134`, `wrong 3`, `add 0:30 TEXT`, `had y`");
   parser.add_flag("--json", options.json, "one JSON document; with --answers");
-  parser.parse(name, words);
+  parser.parse(name, args);
   if (!level.empty()) {
     options.level =
         chosen_row("--level", to_lower(level), interview::levels, &interview::LevelName::name)
@@ -274,16 +274,16 @@ InterviewOptions interview_options(std::string_view about, const std::string& na
 
 }  // namespace
 
-int interview_command(const problem::Problem& problem, const Words& words) {
+int interview_command(const problem::Problem& problem, const Args& args) {
   const InterviewOptions options =
-      interview_options(problem.title, fmt::format("dsys {} interview", problem.name), words);
+      interview_options(problem.title, fmt::format("dsys {} interview", problem.name), args);
   terminal::Terminal terminal;
   return finished(terminal, interview_about(problem, options, terminal));
 }
 
-int drawn_interview_command(std::span<const PlannedProblem> problems, const Words& words) {
+int drawn_interview_command(std::span<const PlannedProblem> problems, const Args& args) {
   const InterviewOptions options =
-      interview_options("the problem whose last one is longest ago", "dsys interview", words);
+      interview_options("the problem whose last one is longest ago", "dsys interview", args);
   std::vector<const problem::Problem*> course = course_of(problems);
   std::erase_if(course, [](const problem::Problem* one) { return !interview::has_guide(*one); });
   if (course.empty()) throw UsageError("no problem in this program has an interview yet");

@@ -1,6 +1,6 @@
 // `dsys list` lists the problems; `dsys PROBLEM list` lists the contents of one.
 #include "apps/dsys/commands/commands.hpp"
-#include "apps/dsys/live_verbs.hpp"
+#include "apps/dsys/engine_subcommands.hpp"
 #include "apps/dsys/option_parser.hpp"
 #include "apps/dsys/output/problem_summary.hpp"
 #include "apps/dsys/planned_problem.hpp"
@@ -86,7 +86,7 @@ int list_problems(std::span<const PlannedProblem> problems, bool json,
 
 }  // namespace
 
-int list_command(const problem::Problem& problem, const LiveVerbs* live, const Words& words) {
+int list_command(const problem::Problem& problem, const EngineSubcommands* live, const Args& args) {
   OptionParser parser(
       fmt::format("Lists the scenarios, properties and flaws of {}.", problem.title));
   bool json = false;
@@ -96,9 +96,9 @@ int list_command(const problem::Problem& problem, const LiveVerbs* live, const W
   bool text = false;
   parser.add_flag("--text", text, "a scenario as a file, to begin your own with")
       .excludes("--json");
-  EngineWords engine;
-  engine.add_to(parser, problem, words);
-  parser.parse(fmt::format("dsys {} list", problem.name), words);
+  EngineArgs engine;
+  engine.add_to(parser, problem, args);
+  parser.parse(fmt::format("dsys {} list", problem.name), args);
   terminal::Terminal terminal;
   const terminal::Paging paging(terminal, !json);
   if (text || parser.count("--scenario") > 0) {
@@ -108,14 +108,14 @@ int list_command(const problem::Problem& problem, const LiveVerbs* live, const W
     return finished(terminal, exit_fine);
   }
   if (!engine.options.are_given()) return finished(terminal, list_problem(problem, json, terminal));
-  return finished(terminal, EngineWords::built_in(live).list(engine.options, json, terminal));
+  return finished(terminal, EngineArgs::built_in(live).list(engine.options, json, terminal));
 }
 
-int list_problems_command(std::span<const PlannedProblem> problems, const Words& words) {
+int list_problems_command(std::span<const PlannedProblem> problems, const Args& args) {
   OptionParser parser("Lists the ten problems.");
   bool json = false;
   parser.add_flag("--json", json, "one JSON document");
-  parser.parse("dsys list", words);
+  parser.parse("dsys list", args);
   terminal::Terminal terminal;
   const terminal::Paging paging(terminal, !json);
   return finished(terminal, list_problems(problems, json, terminal));

@@ -72,24 +72,24 @@ class ManPage {
     text_ += roff_of(fmt::format("{} - {}", name_, subject)) + '\n';
   }
 
-  void head(std::string_view words) { request(".SH", words); }
-  void small_head(std::string_view words) { request(".SS", words); }
+  void head(std::string_view args) { request(".SH", args); }
+  void small_head(std::string_view args) { request(".SS", args); }
 
-  void paragraph(std::string_view words) {
+  void paragraph(std::string_view args) {
     begin_block();
-    text_ += roff_of(words) + '\n';
+    text_ += roff_of(args) + '\n';
   }
 
-  void entry(std::string_view label, std::string_view words) {
-    text_ += fmt::format(".TP\n{}\n{}\n", roff_of(label), roff_of(words));
+  void entry(std::string_view label, std::string_view args) {
+    text_ += fmt::format(".TP\n{}\n{}\n", roff_of(label), roff_of(args));
     is_under_head_ = false;
   }
 
   // With the ends of lines that it has.
-  void lines(const std::string& words) {
+  void lines(const std::string& args) {
     begin_block();
     text_ += ".nf\n";
-    std::istringstream all(words);
+    std::istringstream all(args);
     for (std::string line; std::getline(all, line);) text_ += roff_of(line) + '\n';
     text_ += ".fi\n";
   }
@@ -102,8 +102,8 @@ class ManPage {
   }
 
  private:
-  void request(std::string_view macro, std::string_view words) {
-    text_ += fmt::format("{} \"{}\"\n", macro, roff_of(words));
+  void request(std::string_view macro, std::string_view args) {
+    text_ += fmt::format("{} \"{}\"\n", macro, roff_of(args));
     is_under_head_ = true;
   }
   void begin_block() {
@@ -132,12 +132,12 @@ std::string synopsis_of(const Usage& usage) {
 }
 
 // The command at this path, or all that it leads to.
-void add_commands(const Commands& commands, const Words& path, ManPage& page) {
+void add_commands(const Commands& commands, const Args& path, ManPage& page) {
   const std::optional<Usage> usage = path.empty() ? std::nullopt : commands.usage_of(path);
   if (!usage) {
-    for (const VerbSummary& verb : commands.verbs_after(path)) {
-      Words longer = path;
-      longer.push_back(verb.name);
+    for (const SubcommandSummary& subcommand : commands.subcommands_after(path)) {
+      Args longer = path;
+      longer.push_back(subcommand.name);
       add_commands(commands, longer, page);
     }
     return;
@@ -214,9 +214,9 @@ ManPage first_man_page(const Commands& commands,
   if (!problems.empty()) {
     page.head("VERBS");
     page.paragraph("The page of a problem has their options, and the verbs that only it has.");
-    for (const VerbSummary& verb : verb_summaries(*problems[0])) {
-      if (find_own_verb(*problems[0], verb.name) != nullptr) continue;
-      page.entry(fmt::format("`{}`", verb.name), verb.summary);
+    for (const SubcommandSummary& subcommand : subcommand_summaries(*problems[0])) {
+      if (find_custom_subcommand(*problems[0], subcommand.name) != nullptr) continue;
+      page.entry(fmt::format("`{}`", subcommand.name), subcommand.summary);
     }
   }
   page.head("COMMANDS");
@@ -242,11 +242,11 @@ int write_manual(const Commands& commands, const std::string& folder,
 
 }  // namespace
 
-int manual_command(const Commands& commands, const Words& words) {
+int manual_command(const Commands& commands, const Args& args) {
   OptionParser parser("Writes the pages that `man dsys` and `man dsys-raft` show.");
   std::string folder;
   parser.add_option("dir", "DIR", folder, "where to, such as ~/.local/share/man/man1").required();
-  parser.parse("dsys manual", words);
+  parser.parse("dsys manual", args);
   terminal::Terminal terminal;
   return finished(terminal, write_manual(commands, folder, terminal));
 }

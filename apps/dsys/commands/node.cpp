@@ -53,13 +53,13 @@ std::string own_node_command(const problem::Problem& problem, const properties::
                      flaw == nullptr ? "" : fmt::format(" --flaw {}", flaw->id));
 }
 
-int node_command(const problem::Problem& problem, const Words& words) {
+int node_command(const problem::Problem& problem, const Args& args) {
   OptionParser parser(fmt::format(
       "Speaks the node protocol on standard input and output: a {} of {}, the reference or a flaw.",
       problem.role, problem.name));
   std::string flaw;
   parser.add_option("--flaw", "NAME", flaw, "a flaw instead of the reference");
-  parser.parse(fmt::format("dsys {} node", problem.name), words);
+  parser.parse(fmt::format("dsys {} node", problem.name), args);
   return serve_node(problem, flaw);
 }
 

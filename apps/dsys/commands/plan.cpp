@@ -81,14 +81,14 @@ int show_plan(const std::vector<const problem::Problem*>& problems, interview::T
 
 }  // namespace
 
-int plan_command(std::span<const PlannedProblem> problems, const Words& words) {
+int plan_command(std::span<const PlannedProblem> problems, const Args& args) {
   OptionParser parser(
       "Says what to read, break, build and be asked on which evening before an interview, from "
       "what `dsys progress` knows.");
   interview::TimeLeft time;
   std::string days;
   std::string minutes = std::to_string(time.minutes);
-  Words wanted;
+  Args wanted;
   bool json = false;
   parser.add_option("days", "DAYS", days, "how many evenings are left, with this one");
   parser.add_option("problems", "PROBLEM", wanted, "only these, in this order; none: all")
@@ -97,7 +97,7 @@ int plan_command(std::span<const PlannedProblem> problems, const Words& words) {
                     fmt::format("of an evening, {} or more; {} unless given",
                                 interview::evening_minutes_min, minutes));
   parser.add_flag("--json", json, "one JSON document");
-  parser.parse("dsys plan", words);
+  parser.parse("dsys plan", args);
   if (days.empty()) throw UsageError("plan: say how many evenings are left, as in `dsys plan 3`");
   time.evenings = static_cast<unsigned>(parse_integer("DAYS", days, 1, 90));
   time.minutes = static_cast<unsigned>(

@@ -143,10 +143,10 @@ std::optional<std::vector<std::string>> typed_words(const visualizer::PlaySessio
   if (!is_there || isatty(STDIN_FILENO) == 0) terminal.line(printable_line(line, 20));
   if (!is_there) return std::nullopt;
   std::replace(line.begin(), line.end(), ',', ' ');
-  std::vector<std::string> words;
+  std::vector<std::string> args;
   std::istringstream rest(line);
-  for (std::string word; rest >> word;) words.push_back(word);
-  return words;
+  for (std::string word; rest >> word;) args.push_back(word);
+  return args;
 }
 
 // False if the word was answered, and nothing has happened.
@@ -171,9 +171,9 @@ void play_in_terminal(PlayTable& table, terminal::Terminal& terminal) {
   print_beginning(table, terminal);
   for (unsigned idle = 0; !is_over() && (idle < idle_lines_max || isatty(STDIN_FILENO) != 0);) {
     if (idle++ == 0) print_choices(game, terminal);
-    const auto words = typed_words(game, terminal);
-    if (!words) return;
-    for (const std::string& word : *words) {
+    const auto args = typed_words(game, terminal);
+    if (!args) return;
+    for (const std::string& word : *args) {
       if (is_over() || !take_word(table, word, terminal)) break;
       idle = 0;
     }
@@ -294,22 +294,22 @@ void sort_out_game(const problem::Problem& problem, const OptionParser& parser, 
     }
     if (!word.empty()) options.search.swap(word);
   }
-  const bool names_players =
+  const bool names_implementation =
       !word.empty() || parser.count("--impl") + parser.count("--exec") > 0 ||
       (!problem.alternatives.empty() && parser.count(problem.alternatives_flag) > 0);
-  if (!options.flaw.empty() && names_players) {
+  if (!options.flaw.empty() && names_implementation) {
     throw UsageError("--break: the flaw plays the nodes; leave out who else would");
   }
 }
 
 }  // namespace
 
-int play_command(const problem::Problem& problem, const Words& words) {
+int play_command(const problem::Problem& problem, const Args& args) {
   OptionParser parser(
       "You are the network: choose what happens next, and see whether the guarantees hold.");
   PlayOptions options;
-  PlayerWords player;
-  player.add_to(parser, problem);
+  ImplementationArgs implementation_args;
+  implementation_args.add_to(parser, problem);
   Option& positional = parser.option("what");
   positional.help = "a search (see --list), or the folder of a program of yours";
   positional.placeholder = "SEARCH|DIR";
@@ -323,12 +323,12 @@ int play_command(const problem::Problem& problem, const Words& words) {
   parser.add_option("--save", "FILE", options.save, "keep the way, for demo --replay");
   parser.add_flag("--json", options.json, "how it stands after --choices; nothing is asked");
   add_diagram_options(parser, options.diagrams);
-  parser.parse(fmt::format("dsys {} play", problem.name), words);
+  parser.parse(fmt::format("dsys {} play", problem.name), args);
   options.diagrams.settle(options.json);
-  sort_out_game(problem, parser, player.place, options);
+  sort_out_game(problem, parser, implementation_args.place, options);
   terminal::Terminal terminal;
   std::string scenario;
-  const auto implementation = player.named(problem, parser, scenario, terminal);
+  const auto implementation = implementation_args.named(problem, parser, scenario, terminal);
   if (!implementation) return finished(terminal, exit_violation);
   options.implementation = *implementation;
   return finished(terminal, play(problem, options, terminal));

@@ -90,11 +90,11 @@ int show_progress(std::span<const PlannedProblem> problems, bool json,
 
 }  // namespace
 
-int progress_command(std::span<const PlannedProblem> problems, const Words& words) {
+int progress_command(std::span<const PlannedProblem> problems, const Args& args) {
   OptionParser parser("Shows what you have read, answered and solved.");
   bool json = false;
   parser.add_flag("--json", json, "one JSON document");
-  parser.parse("dsys progress", words);
+  parser.parse("dsys progress", args);
   terminal::Terminal terminal;
   const terminal::Paging paging(terminal, !json);
   return finished(terminal, show_progress(problems, json, terminal));

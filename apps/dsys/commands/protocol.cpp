@@ -77,13 +77,13 @@ int print_protocol(const problem::Problem& problem, bool json, terminal::Termina
 
 }  // namespace
 
-int protocol_command(const problem::Problem& problem, const Words& words) {
+int protocol_command(const problem::Problem& problem, const Args& args) {
   OptionParser parser(
       fmt::format("Prints what a program that plays a {} of {} exchanges with the world.",
                   problem.role, problem.name));
   bool json = false;
   parser.add_flag("--json", json, "one JSON document");
-  parser.parse(fmt::format("dsys {} protocol", problem.name), words);
+  parser.parse(fmt::format("dsys {} protocol", problem.name), args);
   terminal::Terminal terminal;
   const terminal::Paging paging(terminal, !json);
   return finished(terminal, print_protocol(problem, json, terminal));

@@ -72,9 +72,9 @@ struct Judged {
 };
 
 // None: the words cannot answer it.
-std::optional<Judged> judged_by_words(const Card& card, std::string_view words) {
-  if (study::says_unknown(words)) return Judged{.card = &card, .given = std::nullopt};
-  const auto given = study::parse_answer(card.question, words);
+std::optional<Judged> judged_by_words(const Card& card, std::string_view args) {
+  if (study::says_unknown(args)) return Judged{.card = &card, .given = std::nullopt};
+  const auto given = study::parse_answer(card.question, args);
   if (!given) return std::nullopt;
   return Judged{.card = &card, .given = given, .right = is_right(card.question, *given)};
 }
@@ -308,15 +308,15 @@ std::string file_text(const std::string& path) {
   throw UsageError(fmt::format("--answers {}: must be smaller than 1 MiB", in_quotes(path)));
 }
 
-std::map<std::string, std::string> given_answers(const std::string& words) {
-  const bool is_list = words.find('=') != std::string::npos && !words.ends_with(".json");
-  if (is_list) return study::listed_answers("--answers", words);
-  const std::string text = file_text(words);
-  return study::read_answers("--answers " + in_quotes(words), text);
+std::map<std::string, std::string> given_answers(const std::string& args) {
+  const bool is_list = args.find('=') != std::string::npos && !args.ends_with(".json");
+  if (is_list) return study::listed_answers("--answers", args);
+  const std::string text = file_text(args);
+  return study::read_answers("--answers " + in_quotes(args), text);
 }
 
-std::vector<Judged> judge_given(const Deck& deck, const std::string& words) {
-  std::map<std::string, std::string> answers = given_answers(words);
+std::vector<Judged> judge_given(const Deck& deck, const std::string& args) {
+  std::map<std::string, std::string> answers = given_answers(args);
   std::vector<Judged> judged;
   for (const Card& card : deck.cards) {
     const auto found = answers.find(card.name);
@@ -468,7 +468,7 @@ struct QuizRequest {
   std::string anki;  // a file for cards, in place of the quiz
 };
 
-QuizRequest quiz_request(const std::string& about, const std::string& name, const Words& words) {
+QuizRequest quiz_request(const std::string& about, const std::string& name, const Args& args) {
   OptionParser parser(fmt::format("Asks questions about {}, one at a time.", about));
   QuizOptions options;
   std::string anki;
@@ -486,7 +486,7 @@ QuizRequest quiz_request(const std::string& about, const std::string& name, cons
   parser.add_option("--anki", "FILE", anki,
                     "write questions and follow-ups as cards that Anki imports, such as dsys.txt");
   parser.add_flag("--json", options.json, "one JSON document; with --answers");
-  parser.parse(name, words);
+  parser.parse(name, args);
   if (!answers.empty()) options.answers = answers;
   if (parser.count("--seed") > 0) options.seed = parse_integer("--seed", seed, 0, seed_max);
   const bool asks = options.answers || options.seed || !options.count.empty();
@@ -498,17 +498,17 @@ QuizRequest quiz_request(const std::string& about, const std::string& name, cons
 
 }  // namespace
 
-int quiz_command(const problem::Problem& problem, const Words& words) {
+int quiz_command(const problem::Problem& problem, const Args& args) {
   const QuizRequest request =
-      quiz_request(std::string(problem.title), fmt::format("dsys {} quiz", problem.name), words);
+      quiz_request(std::string(problem.title), fmt::format("dsys {} quiz", problem.name), args);
   terminal::Terminal terminal;
   if (!request.anki.empty())
     return finished(terminal, write_cards({&problem}, request.anki, terminal));
   return finished(terminal, quiz(problem, request.options, terminal));
 }
 
-int mixed_quiz_command(std::span<const PlannedProblem> problems, const Words& words) {
-  const QuizRequest request = quiz_request("all problems", "dsys quiz", words);
+int mixed_quiz_command(std::span<const PlannedProblem> problems, const Args& args) {
+  const QuizRequest request = quiz_request("all problems", "dsys quiz", args);
   terminal::Terminal terminal;
   if (!request.anki.empty())
     return finished(terminal, write_cards(course_of(problems), request.anki, terminal));

@@ -122,23 +122,23 @@ int read_study_text(const problem::Problem& problem, const ReadOptions& options,
 
 }  // namespace
 
-int read_command(const problem::Problem& problem, const Words& words) {
+int read_command(const problem::Problem& problem, const Args& args) {
   OptionParser parser(fmt::format("Prints the study reading of {}.", problem.title));
   ReadOptions options;
   parser.add_option("--section", "NAME", options.section, "one section, by the start of its head");
   parser.add_flag("--list", options.list, "list the sections");
   parser.add_flag("--plain", options.plain, "no colour, no box characters, no pager");
-  parser.parse(fmt::format("dsys {} read", problem.name), words);
+  parser.parse(fmt::format("dsys {} read", problem.name), args);
   terminal::Terminal terminal;
   return finished(terminal, read_study_text(problem, options, terminal));
 }
 
-int read_interview_command(const Words& words) {
+int read_interview_command(const Args& args) {
   OptionParser parser(
       "Prints one page on the order of a design interview, the same for all problems.");
   bool plain = false;
   parser.add_flag("--plain", plain, "no colour, no box characters, no pager");
-  parser.parse("dsys read interview", words);
+  parser.parse("dsys read interview", args);
   terminal::Terminal terminal;
   show_markdown(text_of(interview::embedded_files, "order.md"), plain, terminal);
   return finished(terminal, exit_fine);

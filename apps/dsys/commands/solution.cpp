@@ -11,7 +11,7 @@
 
 namespace dsys::cli {
 
-int solution_command(const problem::Problem& problem, const Words& words) {
+int solution_command(const problem::Problem& problem, const Args& args) {
   OptionParser parser("Shows a program with 100 points beside yours, handler by handler.");
   starter_kits::SolutionOptions options;
   parser.add_option("dir", "DIR", options.directory, "the folder of yours");
@@ -19,7 +19,7 @@ int solution_command(const problem::Problem& problem, const Words& words) {
   parser.add_option("--lang", "LANG", options.language, "in this language, not in yours");
   parser.add_flag("--whole", options.whole, "only its file, as it is").excludes("--handler");
   parser.add_flag("--anyway", options.anyway, "also before you have 100 points");
-  parser.parse(fmt::format("dsys {} solution", problem.name), words);
+  parser.parse(fmt::format("dsys {} solution", problem.name), args);
   terminal::Terminal terminal;
   starter_kits::show_solution(problem, options, terminal);
   return finished(terminal, exit_fine);

@@ -29,58 +29,58 @@ constexpr unsigned attempts_max = 3;
 // The reference is watched for so long beyond the time at which the flaw broke.
 constexpr Duration reference_beyond = 2s;
 
-Json real_flaws_json(const Offer& offer) {
+Json real_flaws_json(const Catalog& catalog) {
   Json flaws = Json::array();
-  for (const auto& [id, exposure] : offer.engine.flaws) {
-    flaws.push_back(cli::flaw_json(*find_flaw(offer.problem, id), {&exposure, 1}));
+  for (const auto& [id, exposure] : catalog.engine.flaws) {
+    flaws.push_back(cli::flaw_json(*find_flaw(catalog.problem, id), {&exposure, 1}));
   }
-  return {{"problem", offer.problem.name}, {"engine", engine_json(offer)}, {"flaws", flaws}};
+  return {{"problem", catalog.problem.name}, {"engine", engine_json(catalog)}, {"flaws", flaws}};
 }
 
-void print_real_flaws(const Offer& offer, terminal::Terminal& terminal) {
-  const auto& flaws = offer.engine.flaws;
+void print_real_flaws(const Catalog& catalog, terminal::Terminal& terminal) {
+  const auto& flaws = catalog.engine.flaws;
   terminal.paragraph(
       terminal.styled(terminal::Style::strong,
-                      fmt::format("{}: {} of {} flaws break on {}.", offer.problem.title,
-                                  flaws.size(), offer.problem.flaws.size(), offer.text())));
+                      fmt::format("{}: {} of {} flaws break on {}.", catalog.problem.title,
+                                  flaws.size(), catalog.problem.flaws.size(), catalog.text())));
   terminal.line();
   for (const auto& [id, exposure] : flaws) {
     terminal.line(fmt::format(
         "  {}  {}", terminal.styled(terminal::Style::strong, id),
         terminal.styled(terminal::Style::faint, fmt::format("breaks {}", exposure.property))));
-    terminal.paragraph(find_flaw(offer.problem, id)->story, 6);
+    terminal.paragraph(find_flaw(catalog.problem, id)->story, 6);
   }
   terminal.line();
   narration::print_command(
       "Run one: ",
-      fmt::format("dsys {} break {} {}", offer.problem.name, flaws.at(0).id, offer.words()),
+      fmt::format("dsys {} break {} {}", catalog.problem.name, flaws.at(0).id, catalog.words()),
       terminal);
 }
 
 // Throws UsageError that says why there is none.
-const properties::Exposure& real_exposure(const Offer& offer, const properties::Flaw& flaw,
+const properties::Exposure& real_exposure(const Catalog& catalog, const properties::Flaw& flaw,
                                           const std::string& property) {
-  for (const auto& [id, exposure] : offer.engine.flaws) {
+  for (const auto& [id, exposure] : catalog.engine.flaws) {
     if (id != flaw.id) continue;
     if (property.empty() || property == exposure.property) return exposure;
     throw UsageError(fmt::format("--property {}: on {} {} breaks {}", in_quotes(property),
-                                 offer.system.title, id, exposure.property));
+                                 catalog.system.title, id, exposure.property));
   }
   const properties::Exposure& simulated = flaw.exposures.front();
-  std::string why = offer.why_not_played(flaw.id);
-  const std::string_view not_judged = offer.why_not_judged(simulated.property);
+  std::string why = catalog.why_not_played(flaw.id);
+  const std::string_view not_judged = catalog.why_not_judged(simulated.property);
   if (why.empty() && !not_judged.empty())
     why = fmt::format("it breaks {}, and {}", simulated.property, not_judged);
-  if (why.empty()) why = offer.why_not_played(simulated.scenario);
+  if (why.empty()) why = catalog.why_not_played(simulated.scenario);
   if (why.empty()) why = "it needs a moment that a real run seldom meets";
   throw UsageError(
       fmt::format("{}: is shown in the simulator only: {}; `dsys {} break {}` lists the others",
-                  flaw.id, why, offer.problem.name, offer.words()));
+                  flaw.id, why, catalog.problem.name, catalog.words()));
 }
 
 // One flaw, and then the reference.
 struct Comparison {
-  const Offer& offer;
+  const Catalog& catalog;
   const properties::Flaw& flaw;
   const properties::Exposure& exposure;
   terminal::Terminal& terminal;
@@ -96,7 +96,7 @@ struct Comparison {
   problem::RunRequest of_reference(const properties::Verdict& flawed) const {
     problem::RunRequest request = of_flaw();
     request.variant.reset();
-    const Duration whole = find_scenario(offer.problem, exposure.scenario)->length;
+    const Duration whole = find_scenario(catalog.problem, exposure.scenario)->length;
     if (flawed.event != 0) request.options.length = std::min(flawed.time + reference_beyond, whole);
     return request;
   }
@@ -104,15 +104,15 @@ struct Comparison {
   bool breaks_in_document() const {
     problem::RunOutput flawed;
     for (unsigned i = 0; i < attempts_max && !flawed.result.any_broken(); ++i) {
-      flawed = run(offer, of_flaw(trace::Detail::all));
+      flawed = run(catalog, of_flaw(trace::Detail::all));
     }
     const properties::Verdict& verdict = flawed.result.verdicts.at(0);
-    const properties::RunResult reference = run(offer, of_reference(verdict)).result;
+    const properties::RunResult reference = run(catalog, of_reference(verdict)).result;
     const Json document = {{"flaw", flaw.id},
                            {"story", flaw.story},
                            {"scenario", exposure.scenario},
                            {"seed", exposure.seed},
-                           {"engine", engine_json(offer)},
+                           {"engine", engine_json(catalog)},
                            {"verdict", narration::verdict_json(verdict)},
                            {"reference", narration::verdict_json(reference.verdicts.at(0))},
                            {"trace", narration::trace_json(flawed.entries)}};
@@ -122,16 +122,16 @@ struct Comparison {
 
   bool breaks_on_screen(narration::TraceForm form, narration::VerdictForm verdicts) const {
     const auto headed = [&](std::string_view head) {
-      return Telling{.form = form, .print_head = [this, head](const Opening& /*opening*/) {
-                       terminal.line(terminal.styled(terminal::Style::strong, head));
-                     }};
+      return RunPrinter{.form = form, .print_head = [this, head](const RunInfo& /*run_info*/) {
+                          terminal.line(terminal.styled(terminal::Style::strong, head));
+                        }};
     };
-    const Telling first{.form = form,
-                        .print_head = [this](const Opening& opening) { print_head(opening); }};
-    properties::RunResult flawed = tell_run(offer, of_flaw(), first, terminal);
+    const RunPrinter first{.form = form,
+                           .print_head = [this](const RunInfo& run_info) { print_head(run_info); }};
+    properties::RunResult flawed = tell_run(catalog, of_flaw(), first, terminal);
     for (unsigned i = 1; i < attempts_max && !flawed.any_broken(); ++i) {
-      flawed = tell_run(offer, of_flaw(), headed("It got away: the moment did not come. Once more"),
-                        terminal);
+      flawed = tell_run(catalog, of_flaw(),
+                        headed("It got away: the moment did not come. Once more"), terminal);
     }
     if (!flawed.any_broken()) {
       if (flawed.failure) narration::print_failure(*flawed.failure, terminal);
@@ -139,44 +139,47 @@ struct Comparison {
           fmt::format("It got away {} times, as it may for years in production. The simulator "
                       "makes the moment:",
                       attempts_max));
-      terminal.line(fmt::format("  dsys {} break {}", offer.problem.name, flaw.id));
+      terminal.line(fmt::format("  dsys {} break {}", catalog.problem.name, flaw.id));
       return false;
     }
     narration::print_broken(flawed.verdicts[0], terminal);
     terminal.line();
     terminal.flush();
-    const Telling last = headed("The reference under the same schedule");
-    narration::tell_verdicts(offer.problem,
-                             tell_run(offer, of_reference(flawed.verdicts[0]), last, terminal),
+    const RunPrinter last = headed("The reference under the same schedule");
+    narration::tell_verdicts(catalog.problem,
+                             tell_run(catalog, of_reference(flawed.verdicts[0]), last, terminal),
                              verdicts, terminal);
     return true;
   }
 
-  void print_head(const Opening& opening) const {
-    const simulator::Scenario& scenario = *find_scenario(offer.problem, exposure.scenario);
-    terminal.paragraph(
-        terminal.styled(terminal::Style::strong, fmt::format("{}, on {}", flaw.id, offer.text())));
+  void print_head(const RunInfo& run_info) const {
+    const simulator::Scenario& scenario = *find_scenario(catalog.problem, exposure.scenario);
+    terminal.paragraph(terminal.styled(terminal::Style::strong,
+                                       fmt::format("{}, on {}", flaw.id, catalog.text())));
     terminal.paragraph(flaw.story);
     terminal.paragraph(fmt::format("Schedule: scenario {} ({}), in real time: {}", scenario.name,
                                    scenario.id, scenario.title));
-    print_who(opening, terminal);
+    print_who(run_info, terminal);
   }
 };
 
 }  // namespace
 
-int break_flaw(const Offer& offer, const cli::BreakOptions& options, terminal::Terminal& terminal) {
+int break_flaw(const Catalog& catalog, const cli::BreakOptions& options,
+               terminal::Terminal& terminal) {
   if (options.flaw.empty()) {
-    options.json ? terminal.line(real_flaws_json(offer).dump()) : print_real_flaws(offer, terminal);
+    options.json ? terminal.line(real_flaws_json(catalog).dump())
+                 : print_real_flaws(catalog, terminal);
     return exit_fine;
   }
-  const properties::Flaw& flaw = problem::flaw_named(offer.problem, options.flaw);
-  const Comparison comparison{offer, flaw, real_exposure(offer, flaw, options.property), terminal};
+  const properties::Flaw& flaw = problem::flaw_named(catalog.problem, options.flaw);
+  const Comparison comparison{catalog, flaw, real_exposure(catalog, flaw, options.property),
+                              terminal};
   const bool breaks =
       options.json ? comparison.breaks_in_document()
                    : comparison.breaks_on_screen(options.form.value_or(narration::TraceForm::story),
                                                  options.verdicts);
-  study::note_progress(offer.problem.name, [&](study::ProblemProgress& progress) {
+  study::note_progress(catalog.problem.name, [&](study::ProblemProgress& progress) {
     progress.flaws_seen.emplace(flaw.id);
   });
   return breaks ? exit_violation : exit_fine;

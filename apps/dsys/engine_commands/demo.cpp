@@ -25,31 +25,32 @@
 namespace dsys::engines {
 namespace {
 
-void print_demo_head(const Offer& offer, const cli::Chosen& chosen,
-                     const properties::RunOptions& options, const Opening& opening,
+void print_demo_head(const Catalog& catalog, const cli::ChosenRun& chosen,
+                     const properties::RunOptions& options, const RunInfo& run_info,
                      terminal::Terminal& terminal) {
   const simulator::Scenario& scenario = *chosen.scenario;
   terminal.paragraph(terminal.styled(terminal::Style::strong,
-                                     fmt::format("{}: {}", offer.problem.title, scenario.title)));
+                                     fmt::format("{}: {}", catalog.problem.title, scenario.title)));
   terminal.paragraph(fmt::format("Scenario {} ({}), {}, on {}, in real time: up to {}.",
                                  scenario.name, scenario.id, chosen.implementation.text(),
-                                 offer.text(),
+                                 catalog.text(),
                                  to_string(options.length.value_or(scenario.length))));
-  print_who(opening, terminal);
-  if (!opening.metrics_url.empty()) terminal.line("Metrics, while it runs: " + opening.metrics_url);
+  print_who(run_info, terminal);
+  if (!run_info.metrics_url.empty())
+    terminal.line("Metrics, while it runs: " + run_info.metrics_url);
   terminal.paragraph(fmt::format("Watch: {}", scenario.look_for));
-  for (const std::string& fault : opening.run_start.drawn_faults) {
+  for (const std::string& fault : run_info.run_start.drawn_faults) {
     terminal.paragraph(fmt::format("Drawn from the seed: {}", fault));
   }
 }
 
-void print_demo_end(const Offer& offer, const cli::Chosen& chosen, narration::VerdictForm form,
-                    terminal::Terminal& terminal) {
+void print_demo_end(const Catalog& catalog, const cli::ChosenRun& chosen,
+                    narration::VerdictForm form, terminal::Terminal& terminal) {
   const std::vector<std::string_view>& wanted = chosen.scenario->properties;
   std::vector<std::string> left_out;
-  for (const properties::Property& property : offer.problem.properties) {
+  for (const properties::Property& property : catalog.problem.properties) {
     const properties::PropertyText& one = property.text;
-    if (offer.why_not_judged(one.id).empty() ||
+    if (catalog.why_not_judged(one.id).empty() ||
         std::count(wanted.begin(), wanted.end(), one.id) == 0)
       continue;
     left_out.push_back(fmt::format("{} {}", one.id, one.name));
@@ -64,50 +65,51 @@ void print_demo_end(const Offer& offer, const cli::Chosen& chosen, narration::Ve
   if (chosen.implementation.program) {
     terminal.paragraph(
         fmt::format("Whether your program gets its work done is judged by `dsys {} grade`.",
-                    offer.problem.name));
+                    catalog.problem.name));
   }
   narration::print_command("What else runs and is judged here: ",
-                           fmt::format("dsys {} list {}", offer.problem.name, offer.words()),
+                           fmt::format("dsys {} list {}", catalog.problem.name, catalog.words()),
                            terminal);
 }
 
 // What is for programs has the forms that it has in the simulator.
-int demo_for_programs(const Offer& offer, cli::DemoOptions options, terminal::Terminal& terminal) {
-  Audience audience;
-  if (!options.json) audience.on_time = [&](Time /*now*/) { terminal.flush(); };
+int demo_for_programs(const Catalog& catalog, cli::DemoOptions options,
+                      terminal::Terminal& terminal) {
+  RunCallbacks callbacks;
+  if (!options.json) callbacks.on_time = [&](Time /*now*/) { terminal.flush(); };
   options.on_engine = [&](const problem::RunRequest& request) {
-    return run(offer, request, audience);
+    return run(catalog, request, callbacks);
   };
-  options.engine_json = engine_json(offer);
-  return cli::demo(offer.problem, std::move(options), terminal);
+  options.engine_json = engine_json(catalog);
+  return cli::demo(catalog.problem, std::move(options), terminal);
 }
 
 }  // namespace
 
-int demo(const Offer& offer, cli::DemoOptions options, terminal::Terminal& terminal) {
+int demo(const Catalog& catalog, cli::DemoOptions options, terminal::Terminal& terminal) {
   if (options.json || options.metrics || options.form == narration::TraceForm::json) {
-    return demo_for_programs(offer, std::move(options), terminal);
+    return demo_for_programs(catalog, std::move(options), terminal);
   }
-  if (options.scenario.empty()) options.scenario = offer.problem.default_scenario;
-  const cli::Chosen chosen{
-      .scenario = &scenario_named(offer.problem, options.scenario),
-      .implementation = problem::implementation_named(offer.problem, options.implementation)};
+  if (options.scenario.empty()) options.scenario = catalog.problem.default_scenario;
+  const cli::ChosenRun chosen{
+      .scenario = &scenario_named(catalog.problem, options.scenario),
+      .implementation = problem::implementation_named(catalog.problem, options.implementation)};
   problem::check_nodes(*chosen.scenario, options.run.nodes);
   problem::RunRequest request{.scenario = std::string(chosen.scenario->name),
                               .options = options.run};
   chosen.implementation.play_in(request);
-  const auto print_head = [&](const Opening& opening) {
-    print_demo_head(offer, chosen, options.run, opening, terminal);
+  const auto print_head = [&](const RunInfo& run_info) {
+    print_demo_head(catalog, chosen, options.run, run_info, terminal);
   };
   const properties::RunResult result =
-      tell_run(offer, request, {options.form, options.lanes, print_head}, terminal);
-  if (find_scenario(offer.engine.problem, request.scenario) != nullptr) {
-    study::note_progress(offer.problem.name, [&](study::ProblemProgress& progress) {
+      tell_run(catalog, request, {options.form, options.lanes, print_head}, terminal);
+  if (find_scenario(catalog.engine.problem, request.scenario) != nullptr) {
+    study::note_progress(catalog.problem.name, [&](study::ProblemProgress& progress) {
       progress.scenarios_seen.emplace(request.scenario);
     });
   }
-  narration::tell_verdicts(offer.problem, result, options.verdicts, terminal);
-  print_demo_end(offer, chosen, options.verdicts, terminal);
+  narration::tell_verdicts(catalog.problem, result, options.verdicts, terminal);
+  print_demo_end(catalog, chosen, options.verdicts, terminal);
   return result.is_fine() ? exit_fine : exit_violation;
 }
 

@@ -16,9 +16,9 @@
 namespace dsys::engines {
 
 // By then the site is gone, with its servers and its folder.
-int status_of(const std::function<int()>& verb) {
+int status_of(const std::function<int()>& subcommand) {
   try {
-    return verb();
+    return subcommand();
   } catch (const ExternalError& failure) {
     terminal::complain(failure.what());
     return exit_not_judged;
@@ -32,7 +32,7 @@ int status_of(const std::function<int()>& verb) {
   }
 }
 
-bool Verbs::has_scenario(std::string_view word) const {
+bool EngineCommands::has_scenario(std::string_view word) const {
   const auto& own = engine_().scenarios;
   return find_scenario(engine_().problem, word) != nullptr ||
          std::any_of(own.begin(), own.end(), [&](const RealScenario& one) {
@@ -40,19 +40,19 @@ bool Verbs::has_scenario(std::string_view word) const {
          });
 }
 
-int Verbs::demo(const EngineOptions& on, cli::DemoOptions options,
-                terminal::Terminal& terminal) const {
-  const Offer offer(engine_(), on, options.scenario);
-  return status_of([&] { return engines::demo(offer, std::move(options), terminal); });
+int EngineCommands::demo(const EngineOptions& on, cli::DemoOptions options,
+                         terminal::Terminal& terminal) const {
+  const Catalog catalog(engine_(), on, options.scenario);
+  return status_of([&] { return engines::demo(catalog, std::move(options), terminal); });
 }
 
-int Verbs::break_flaw(const EngineOptions& on, const cli::BreakOptions& options,
-                      terminal::Terminal& terminal) const {
-  return status_of([&] { return engines::break_flaw(Offer(engine_(), on), options, terminal); });
+int EngineCommands::break_flaw(const EngineOptions& on, const cli::BreakOptions& options,
+                               terminal::Terminal& terminal) const {
+  return status_of([&] { return engines::break_flaw(Catalog(engine_(), on), options, terminal); });
 }
 
-int Verbs::list(const EngineOptions& on, bool json, terminal::Terminal& terminal) const {
-  return engines::list(Offer(engine_(), on), json, terminal);
+int EngineCommands::list(const EngineOptions& on, bool json, terminal::Terminal& terminal) const {
+  return engines::list(Catalog(engine_(), on), json, terminal);
 }
 
 }  // namespace dsys::engines

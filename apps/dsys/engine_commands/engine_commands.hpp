@@ -3,7 +3,7 @@
 
 #include "apps/dsys/commands/break.hpp"
 #include "apps/dsys/commands/demo.hpp"
-#include "apps/dsys/live_verbs.hpp"
+#include "apps/dsys/engine_subcommands.hpp"
 #include "common/engines/engine_options.hpp"
 #include "common/terminal/terminal.hpp"
 
@@ -13,20 +13,21 @@
 namespace dsys::engines {
 
 struct Engine;
-class Offer;
+class Catalog;
 
 // Each in a file of its name.
-int demo(const Offer& offer, cli::DemoOptions options, terminal::Terminal& terminal);
-int break_flaw(const Offer& offer, const cli::BreakOptions& options, terminal::Terminal& terminal);
-int list(const Offer& offer, bool json, terminal::Terminal& terminal);
+int demo(const Catalog& catalog, cli::DemoOptions options, terminal::Terminal& terminal);
+int break_flaw(const Catalog& catalog, const cli::BreakOptions& options,
+               terminal::Terminal& terminal);
+int list(const Catalog& catalog, bool json, terminal::Terminal& terminal);
 
 // Calls a verb. What ends it early, a failure of the system or a signal, is said in one line.
-int status_of(const std::function<int()>& verb);
+int status_of(const std::function<int()>& subcommand);
 
 // As the command line calls them.
-class Verbs final : public cli::LiveVerbs {
+class EngineCommands final : public cli::EngineSubcommands {
  public:
-  explicit Verbs(const Engine& (*engine)()) : engine_(engine) {}
+  explicit EngineCommands(const Engine& (*engine)()) : engine_(engine) {}
 
   bool has_scenario(std::string_view word) const override;
   int demo(const EngineOptions& on, cli::DemoOptions options,
@@ -40,9 +41,9 @@ class Verbs final : public cli::LiveVerbs {
 };
 
 template <const Engine& (*engine)()>
-const cli::LiveVerbs* verbs_of() {
-  static const Verbs verbs(engine);
-  return &verbs;
+const cli::EngineSubcommands* subcommands_of() {
+  static const EngineCommands subcommands(engine);
+  return &subcommands;
 }
 
 }  // namespace dsys::engines

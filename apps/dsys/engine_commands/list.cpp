@@ -35,11 +35,11 @@ void print_set_aside(std::string_view head, const ByReason& all, terminal::Termi
   }
 }
 
-void print_scenarios(const Offer& offer, terminal::Terminal& terminal) {
+void print_scenarios(const Catalog& catalog, terminal::Terminal& terminal) {
   ByReason aside;
   print_section("Scenarios", terminal);
-  for (const simulator::Scenario& one : offer.problem.scenarios) {
-    if (const std::string why = offer.why_not_played(one.name); !why.empty()) {
+  for (const simulator::Scenario& one : catalog.problem.scenarios) {
+    if (const std::string why = catalog.why_not_played(one.name); !why.empty()) {
       aside[why].push_back(one.name);
       continue;
     }
@@ -48,12 +48,12 @@ void print_scenarios(const Offer& offer, terminal::Terminal& terminal) {
   print_set_aside("Not played", aside, terminal);
 }
 
-void print_properties(const Offer& offer, terminal::Terminal& terminal) {
+void print_properties(const Catalog& catalog, terminal::Terminal& terminal) {
   ByReason aside;
   std::vector<std::string> judged;
-  for (const properties::Property& property : offer.problem.properties) {
+  for (const properties::Property& property : catalog.problem.properties) {
     const properties::PropertyText& one = property.text;
-    if (const std::string why(offer.why_not_judged(one.id)); !why.empty()) {
+    if (const std::string why(catalog.why_not_judged(one.id)); !why.empty()) {
       aside[why].push_back(one.id);
     } else if (one.kind == properties::PropertyKind::always) {
       judged.push_back(fmt::format("{} {}", one.id, one.name));
@@ -64,39 +64,40 @@ void print_properties(const Offer& offer, terminal::Terminal& terminal) {
   print_set_aside("Not judged", aside, terminal);
 }
 
-Json offer_json(const Offer& offer) {
+Json offer_json(const Catalog& catalog) {
   Json scenarios = Json::array();
-  for (const simulator::Scenario& one : offer.problem.scenarios) {
-    if (!offer.why_not_played(one.name).empty()) continue;
+  for (const simulator::Scenario& one : catalog.problem.scenarios) {
+    if (!catalog.why_not_played(one.name).empty()) continue;
     scenarios.push_back({{"id", one.id},
                          {"name", one.name},
                          {"title", one.title},
                          {"length_ns", one.length.count()}});
   }
-  return {
-      {"problem", offer.problem.name}, {"engine", engine_json(offer)}, {"scenarios", scenarios}};
+  return {{"problem", catalog.problem.name},
+          {"engine", engine_json(catalog)},
+          {"scenarios", scenarios}};
 }
 
 }  // namespace
 
-int list(const Offer& offer, bool json, terminal::Terminal& terminal) {
+int list(const Catalog& catalog, bool json, terminal::Terminal& terminal) {
   if (json) {
-    terminal.line(offer_json(offer).dump());
+    terminal.line(offer_json(catalog).dump());
     return exit_fine;
   }
-  const std::string_view name = offer.problem.name;
+  const std::string_view name = catalog.problem.name;
   terminal.paragraph(
       terminal.styled(terminal::Style::strong,
-                      fmt::format("{}: what runs on {}", offer.problem.title, offer.text())));
-  print_scenarios(offer, terminal);
-  print_properties(offer, terminal);
+                      fmt::format("{}: what runs on {}", catalog.problem.title, catalog.text())));
+  print_scenarios(catalog, terminal);
+  print_properties(catalog, terminal);
   terminal.line();
   narration::print_command(
       "Run one: ",
-      fmt::format("dsys {} demo {} {}", name, offer.problem.default_scenario, offer.words()),
+      fmt::format("dsys {} demo {} {}", name, catalog.problem.default_scenario, catalog.words()),
       terminal);
   narration::print_command("The flaws that break here: ",
-                           fmt::format("dsys {} break {}", name, offer.words()), terminal);
+                           fmt::format("dsys {} break {}", name, catalog.words()), terminal);
   return exit_fine;
 }
 

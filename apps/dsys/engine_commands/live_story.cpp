@@ -15,7 +15,7 @@ constexpr std::size_t long_story = 24;  // lines
 constexpr std::size_t often = 3;
 constexpr std::size_t last_lines = 4;
 
-void Story::tell(const narration::StoryEntry& story_entry) {
+void LiveStory::tell(const narration::StoryEntry& story_entry) {
   if (story_entry.entry.kind == EventKind::fault) told_.clear();
   std::string shape = story_entry.entry.fields;
   std::erase_if(shape, is_digit);
@@ -30,12 +30,12 @@ void Story::tell(const narration::StoryEntry& story_entry) {
   ++lines_;
 }
 
-void Story::end() {
+void LiveStory::end() {
   tell_held(last_held_.size());
 }
 
 // The last of them in words, the others as a number.
-void Story::tell_held(std::size_t lines) {
+void LiveStory::tell_held(std::size_t lines) {
   if (held_ > lines) {
     narration::print_gap(fmt::format("{} more like these", held_ - lines), lanes_, terminal_);
   }

@@ -13,9 +13,9 @@
 
 namespace dsys::engines {
 
-class Story {
+class LiveStory {
  public:
-  Story(std::optional<narration::Lanes>& lanes, terminal::Terminal& terminal)
+  LiveStory(std::optional<narration::Lanes>& lanes, terminal::Terminal& terminal)
       : lanes_(lanes), terminal_(terminal) {}
 
   void tell(const narration::StoryEntry& story_entry);

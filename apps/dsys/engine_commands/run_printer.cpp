@@ -20,28 +20,28 @@ namespace {
 
 class Teller final : public Observer {
  public:
-  Teller(const Telling& telling, const std::string& scenario, terminal::Terminal& terminal)
-      : telling_(telling), terminal_(terminal), story_(lanes_, terminal), bar_(scenario) {}
+  Teller(const RunPrinter& printer, const std::string& scenario, terminal::Terminal& terminal)
+      : printer_(printer), terminal_(terminal), story_(lanes_, terminal), bar_(scenario) {}
 
   void show_start(const System& system) {
     bar_.say_with_time(fmt::format("{} starts", system.title));
   }
 
-  void begin(const Opening& opening) {
+  void begin(const RunInfo& run_info) {
     bar_.hide();
-    telling_.print_head(opening);
+    printer_.print_head(run_info);
     terminal_.line();
     lanes_ =
-        narration::Lanes::begin(telling_.lanes, telling_.form, opening.run_start.nodes, terminal_);
+        narration::Lanes::begin(printer_.lanes, printer_.form, run_info.run_start.nodes, terminal_);
     terminal_.flush();
   }
 
   void observe(const Event& event) override {
     arrows_.see(event);
-    if (!trace::belongs_to(narration::detail_of(telling_.form), event.kind)) return;
+    if (!trace::belongs_to(narration::detail_of(printer_.form), event.kind)) return;
     const narration::StoryEntry story_entry{trace::entry_of(event), arrows_.take(event)};
     bar_.hide();
-    if (telling_.form == narration::TraceForm::story) {
+    if (printer_.form == narration::TraceForm::story) {
       story_.tell(story_entry);
     } else if (lanes_) {
       lanes_->print(story_entry);
@@ -60,50 +60,50 @@ class Teller final : public Observer {
   void end() {
     bar_.hide();
     story_.end();
-    if (telling_.form != narration::TraceForm::none) terminal_.line();
+    if (printer_.form != narration::TraceForm::none) terminal_.line();
   }
 
  private:
-  const Telling& telling_;
+  const RunPrinter& printer_;
   terminal::Terminal& terminal_;
   narration::Arrows arrows_;
   std::optional<narration::Lanes> lanes_;
-  Story story_;
+  LiveStory story_;
   terminal::ProgressBar bar_;
 };
 
 }  // namespace
 
-properties::RunResult tell_run(const Offer& offer, problem::RunRequest request,
-                               const Telling& telling, terminal::Terminal& terminal) {
+properties::RunResult tell_run(const Catalog& catalog, problem::RunRequest request,
+                               const RunPrinter& printer, terminal::Terminal& terminal) {
   const Duration length =
-      request.options.length.value_or(find_scenario(offer.problem, request.scenario)->length);
-  Teller teller(telling, request.scenario, terminal);
+      request.options.length.value_or(find_scenario(catalog.problem, request.scenario)->length);
+  Teller teller(printer, request.scenario, terminal);
   request.observer = &teller;
-  const Audience audience{.on_unready = [&] { teller.show_start(offer.system); },
-                          .on_opening = [&](const Opening& opening) { teller.begin(opening); },
-                          .on_time = [&](Time now) { teller.show_time(now, length); }};
-  properties::RunResult result = run(offer, std::move(request), audience).result;
+  const RunCallbacks callbacks{.on_unready = [&] { teller.show_start(catalog.system); },
+                               .on_ready = [&](const RunInfo& run_info) { teller.begin(run_info); },
+                               .on_time = [&](Time now) { teller.show_time(now, length); }};
+  properties::RunResult result = run(catalog, std::move(request), callbacks).result;
   teller.end();
   return result;
 }
 
-void print_who(const Opening& opening, terminal::Terminal& terminal) {
-  if (opening.servers.empty()) return terminal.paragraph(opening.who);
-  terminal.paragraph(
-      fmt::format("{} A crash of {} is a kill -9.", opening.who, fmt::join(opening.servers, ", ")));
+void print_who(const RunInfo& run_info, terminal::Terminal& terminal) {
+  if (run_info.servers.empty()) return terminal.paragraph(run_info.who);
+  terminal.paragraph(fmt::format("{} A crash of {} is a kill -9.", run_info.who,
+                                 fmt::join(run_info.servers, ", ")));
 }
 
-Json engine_json(const Offer& offer) {
+Json engine_json(const Catalog& catalog) {
   std::vector<std::string> not_judged;
-  for (const properties::Property& property : offer.problem.properties) {
+  for (const properties::Property& property : catalog.problem.properties) {
     const properties::PropertyText& one = property.text;
-    if (!offer.why_not_judged(one.id).empty()) not_judged.emplace_back(one.id);
+    if (!catalog.why_not_judged(one.id).empty()) not_judged.emplace_back(one.id);
   }
   std::vector<std::string> endpoints;
-  for (const net::Address& one : offer.setting.endpoints) endpoints.push_back(one.text);
-  return {{"name", offer.system.name},
-          {"members", offer.setting.is_own() ? offer.setting.members : 0},
+  for (const net::Address& one : catalog.settings.endpoints) endpoints.push_back(one.text);
+  return {{"name", catalog.system.name},
+          {"members", catalog.settings.is_own() ? catalog.settings.members : 0},
           {"endpoints", endpoints},
           {"not_judged", not_judged}};
 }

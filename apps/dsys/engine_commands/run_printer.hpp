@@ -12,19 +12,19 @@
 
 namespace dsys::engines {
 
-struct Telling {
+struct RunPrinter {
   narration::TraceForm form = narration::TraceForm::story;  // no JSON
   narration::LaneChoice lanes = narration::LaneChoice::never;
-  std::function<void(const Opening&)> print_head;
+  std::function<void(const RunInfo&)> print_head;
 };
 
-properties::RunResult tell_run(const Offer& offer, problem::RunRequest request,
-                               const Telling& telling, terminal::Terminal& terminal);
+properties::RunResult tell_run(const Catalog& catalog, problem::RunRequest request,
+                               const RunPrinter& printer, terminal::Terminal& terminal);
 
 // Who is who, and what faults do to them.
-void print_who(const Opening& opening, terminal::Terminal& terminal);
+void print_who(const RunInfo& run_info, terminal::Terminal& terminal);
 
 // The "engine" member of the JSON output.
-Json engine_json(const Offer& offer);
+Json engine_json(const Catalog& catalog);
 
 }  // namespace dsys::engines

@@ -4,7 +4,7 @@
 
 namespace dsys::cli {
 
-int doctor_command(const Words& /*words*/) {
+int doctor_command(const Args& /*args*/) {
   require_left_out("engines");
 }
 

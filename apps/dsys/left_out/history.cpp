@@ -4,7 +4,7 @@
 
 namespace dsys::cli {
 
-int history_command(const Words& /*words*/) {
+int history_command(const Args& /*args*/) {
   require_left_out("history");
 }
 

@@ -5,15 +5,15 @@
 
 namespace dsys::cli {
 
-int interview_command(const problem::Problem& /*problem*/, const Words& /*words*/) {
+int interview_command(const problem::Problem& /*problem*/, const Args& /*args*/) {
   require_left_out("interview");
 }
 
-int drawn_interview_command(std::span<const PlannedProblem> /*problems*/, const Words& /*words*/) {
+int drawn_interview_command(std::span<const PlannedProblem> /*problems*/, const Args& /*args*/) {
   require_left_out("interview");
 }
 
-int plan_command(std::span<const PlannedProblem> /*problems*/, const Words& /*words*/) {
+int plan_command(std::span<const PlannedProblem> /*problems*/, const Args& /*args*/) {
   require_left_out("interview");
 }
 

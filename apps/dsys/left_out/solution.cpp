@@ -4,7 +4,7 @@
 
 namespace dsys::cli {
 
-int solution_command(const problem::Problem& /*problem*/, const Words& /*words*/) {
+int solution_command(const problem::Problem& /*problem*/, const Args& /*args*/) {
   require_left_out("solution");
 }
 

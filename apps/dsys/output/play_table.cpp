@@ -24,7 +24,8 @@ namespace dsys::cli {
 namespace {
 
 // A flaw that has no search of its own may break in one all the same, if not far from its opening.
-void find_search(const problem::Problem& problem, const properties::Flaw& flaw, Setting& setting) {
+void find_search(const problem::Problem& problem, const properties::Flaw& flaw,
+                 PlaySettings& setting) {
   constexpr std::uint64_t states_of_a_look = 20'000;
   const bool is_named = !setting.search.empty();
   if (!is_named) setting.search = flaw.exploration;
@@ -58,7 +59,7 @@ void allow_any_fault(model_checker::Exploration& search) {
   search.depth = UINT32_MAX;
 }
 
-problem::ExploreRequest players_of(const Setting& setting) {
+problem::ExploreRequest players_of(const PlaySettings& setting) {
   problem::ExploreRequest request{.exploration = setting.search};
   setting.implementation.play_in(request);
   return request;
@@ -74,10 +75,11 @@ void check_playable(const problem::Problem& problem) {
       problem.name));
 }
 
-Setting setting_of(const problem::Problem& problem, const PlayOptions& options) {
-  Setting setting{.problem = problem,
-                  .search = options.search,
-                  .implementation = problem::implementation_named(problem, options.implementation)};
+PlaySettings setting_of(const problem::Problem& problem, const PlayOptions& options) {
+  PlaySettings setting{
+      .problem = problem,
+      .search = options.search,
+      .implementation = problem::implementation_named(problem, options.implementation)};
   const std::vector<std::string_view> names =
       names_of(problem.explorations, &model_checker::Exploration::name);
   if (!setting.search.empty() && find_exploration(problem, setting.search) == nullptr) {
@@ -104,7 +106,7 @@ Setting setting_of(const problem::Problem& problem, const PlayOptions& options) 
   return setting;
 }
 
-PlayTable::PlayTable(Setting setting)
+PlayTable::PlayTable(PlaySettings setting)
     : setting_(std::move(setting)),
       game_(setting_.problem, players_of(setting_), visualizer::tab_name(setting_.implementation),
             setting_.shortest) {}

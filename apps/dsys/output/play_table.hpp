@@ -31,7 +31,7 @@ struct PlayOptions {
 };
 
 // Where a game is played, and by whom.
-struct Setting {
+struct PlaySettings {
   problem::Problem problem;  // with the bounds of the game
   std::string search;
   problem::ImplementationChoice implementation;
@@ -40,7 +40,7 @@ struct Setting {
 };
 
 // Throws UsageError that says what can be played instead.
-Setting setting_of(const problem::Problem& problem, const PlayOptions& options);
+PlaySettings setting_of(const problem::Problem& problem, const PlayOptions& options);
 
 // Throws UsageError if the problem has no search.
 void check_playable(const problem::Problem& problem);
@@ -48,9 +48,9 @@ void check_playable(const problem::Problem& problem);
 class PlayTable {
  public:
   // Throws NodeFailure, as `hear` does, for a program that cannot be played.
-  explicit PlayTable(Setting setting);
+  explicit PlayTable(PlaySettings setting);
 
-  const Setting& setting() const { return setting_; }
+  const PlaySettings& setting() const { return setting_; }
   const model_checker::Exploration& search() const {
     return *find_exploration(setting_.problem, setting_.search);
   }
@@ -71,7 +71,7 @@ class PlayTable {
  private:
   bool choose(const std::string& word);
 
-  Setting setting_;
+  PlaySettings setting_;
   visualizer::PlaySession game_;
   bool has_ended_ = false;
 };

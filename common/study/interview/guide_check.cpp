@@ -24,11 +24,11 @@ constexpr std::size_t trace_steps_max = 20;
 
 using CommandWords = std::span<const std::string_view>;
 
-bool takes_options(const problem::OwnVerb& verb, CommandWords words) {
+bool takes_options(const problem::CustomSubcommand& verb, CommandWords words) {
   for (std::size_t i = 0; i < words.size(); ++i) {
     const auto option =
         std::find_if(verb.options.begin(), verb.options.end(),
-                     [&](const problem::OwnOption& one) { return one.flag == words[i]; });
+                     [&](const problem::CustomOption& one) { return one.flag == words[i]; });
     if (option == verb.options.end()) return false;
     if (!option->value.empty() && ++i == words.size()) return false;
   }
@@ -40,7 +40,7 @@ bool shows_something(const Problem& problem, CommandWords words) {
   if (words.empty()) return true;
   if (words[0] == "break") return words.size() == 2 && find_flaw(problem, words[1]) != nullptr;
   if (words[0] == "demo") return words.size() == 2 && find_scenario(problem, words[1]) != nullptr;
-  if (const auto* const verb = find_own_verb(problem, words[0])) {
+  if (const auto* const verb = find_custom_subcommand(problem, words[0])) {
     return takes_options(*verb, words.subspan(1));
   }
   return problem.own_demo && takes_options(*problem.own_demo, words);

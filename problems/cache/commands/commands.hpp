@@ -5,8 +5,8 @@
 
 namespace dsys::cache {
 
-problem::OwnVerb simulate_verb();  // a trace through all policies of eviction
-problem::OwnVerb trace_verb();     // traces to try them with
-problem::OwnVerb writes_verb();    // ways to write, side by side
+problem::CustomSubcommand simulate_verb();  // a trace through all policies of eviction
+problem::CustomSubcommand trace_verb();     // traces to try them with
+problem::CustomSubcommand writes_verb();    // ways to write, side by side
 
 }  // namespace dsys::cache

@@ -26,8 +26,8 @@
 namespace dsys::cache {
 namespace {
 
+using problem::CustomValues;
 using problem::last_value;
-using problem::OwnValues;
 using terminal::Style;
 using terminal::Terminal;
 
@@ -87,7 +87,7 @@ std::vector<SizeWish> read_sizes(const std::string& words) {
   throw UsageError(fmt::format("--size: names {} sizes; at most {} are shown", sizes.size(), most));
 }
 
-std::vector<const PolicyText*> read_policies(const OwnValues& values) {
+std::vector<const PolicyText*> read_policies(const CustomValues& values) {
   std::vector<const PolicyText*> chosen;
   for (const std::string& word : problem::all_values(values, "policy")) {
     const PolicyText* const one = &chosen_row("--policy", word, all_policies(), &PolicyText::name);
@@ -98,7 +98,7 @@ std::vector<const PolicyText*> read_policies(const OwnValues& values) {
   return chosen;
 }
 
-const TraceText& example_trace(const OwnValues& values) {
+const TraceText& example_trace(const CustomValues& values) {
   for (const std::string_view option : {"format", "columns", "separator", "operations"}) {
     if (problem::all_values(values, option).empty()) continue;
     throw UsageError(fmt::format("--{}: give a trace, too: a file, or - for a pipe", option));
@@ -106,7 +106,7 @@ const TraceText& example_trace(const OwnValues& values) {
   return chosen_row("cache trace", "mix", all_made_traces(), &TraceText::name);
 }
 
-Simulation read_simulation(const OwnValues& values) {
+Simulation read_simulation(const CustomValues& values) {
   // One by one: if an initialiser of a nested aggregate throws, g++ 12 destroys a member twice.
   Simulation simulation;
   simulation.source.paths = problem::all_values(values, "FILE");
@@ -282,7 +282,7 @@ void tell_of_example(const TraceText& trace, bool is_for_program, Terminal& term
   terminal.flush();
 }
 
-void simulate(const OwnValues& values, bool json, Terminal& terminal) {
+void simulate(const CustomValues& values, bool json, Terminal& terminal) {
   const Simulation simulation = read_simulation(values);
   const bool is_csv = !problem::all_values(values, "csv").empty();
   if (simulation.source.made != nullptr)
@@ -299,7 +299,7 @@ void simulate(const OwnValues& values, bool json, Terminal& terminal) {
 
 }  // namespace
 
-problem::OwnVerb simulate_verb() {
+problem::CustomSubcommand simulate_verb() {
   return {.name = "simulate",
           .summary = "how many requests of a trace miss, by policy of eviction and size",
           .options =

@@ -17,8 +17,8 @@
 namespace dsys::cache {
 namespace {
 
+using problem::CustomValues;
 using problem::last_value;
-using problem::OwnValues;
 
 double skew_of(const std::string& word) {
   const auto skew = decimal_of(word);
@@ -26,7 +26,7 @@ double skew_of(const std::string& word) {
   throw UsageError(fmt::format("--skew {}: must be a number from 0 to 5", in_quotes(word)));
 }
 
-void write_trace(const OwnValues& values, bool json, terminal::Terminal& terminal) {
+void write_trace(const CustomValues& values, bool json, terminal::Terminal& terminal) {
   if (json) throw UsageError("--json: a trace is lines of keys, and no JSON");
   const std::string word = last_value(values, "KIND", "");
   const TraceText& kind = chosen_row("cache trace", word, all_made_traces(), &TraceText::name);
@@ -55,7 +55,7 @@ void write_trace(const OwnValues& values, bool json, terminal::Terminal& termina
 
 }  // namespace
 
-problem::OwnVerb trace_verb() {
+problem::CustomSubcommand trace_verb() {
   return {.name = "trace",
           .summary = "a trace of requests for `dsys cache simulate`: a key a line",
           .options = {{"KIND", "KIND", "zipf, scan, loop, shift or mix"},

@@ -70,7 +70,7 @@ Measured measure(const problem::Alternative& way) {
   return waits.measured();
 }
 
-void compare_writes(const problem::OwnValues& /*values*/, bool json, Terminal& terminal) {
+void compare_writes(const problem::CustomValues& /*values*/, bool json, Terminal& terminal) {
   if (json) {
     Json ways = Json::array();
     for (const problem::Alternative& way : problem().alternatives) {
@@ -104,7 +104,7 @@ void compare_writes(const problem::OwnValues& /*values*/, bool json, Terminal& t
 
 }  // namespace
 
-problem::OwnVerb writes_verb() {
+problem::CustomSubcommand writes_verb() {
   return {.name = "writes",
           .summary = "past the cache, through it or behind it: who waits, and what can be lost",
           .options = {},

@@ -9,12 +9,12 @@ namespace dsys::cache {
 
 constexpr std::size_t open_requests_max = 2'000;  // what comes beyond them is lost
 
-void RedisSeat::on_start(AnyContext& context, std::span<const SharedValue> /*disk*/) {
+void RedisAdapter::on_start(AnyContext& context, std::span<const SharedValue> /*disk*/) {
   last_lease_ = new_series(context.random());
   server_.begin_life();
 }
 
-void RedisSeat::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
+void RedisAdapter::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
   if (open_.size() >= open_requests_max) return;
   RedisClient& client = server_.client();
   if (const auto* const get = message->as<Get>()) {
@@ -30,8 +30,8 @@ void RedisSeat::on_message(AnyContext& context, NodeId from, const SharedValue& 
   open_.push_back({from, message, last_lease_, net::real_now()});
 }
 
-void RedisSeat::look(AnyContext& context) {
-  SeatContext own(context);
+void RedisAdapter::look(AnyContext& context) {
+  AdapterContext own(context);
   RedisClient& client = server_.client();
   while (const auto reply = client.take()) {
     hear(own, open_.front(), *reply);
@@ -48,7 +48,7 @@ void RedisSeat::look(AnyContext& context) {
   client.hang_up();
 }
 
-void RedisSeat::hear(SeatContext& context, const Request& request, const RedisReply& reply) {
+void RedisAdapter::hear(AdapterContext& context, const Request& request, const RedisReply& reply) {
   if (!reply.trouble.empty()) give_up(reply.trouble);
   const auto result = script_result(reply);
   if (!result) give_up("does not run scripts as Redis does");
@@ -71,8 +71,8 @@ void RedisSeat::hear(SeatContext& context, const Request& request, const RedisRe
   }
 }
 
-void RedisSeat::answer(SeatContext& context, const Request& request, const Get& get,
-                       const ScriptResult& result) const {
+void RedisAdapter::answer(AdapterContext& context, const Request& request, const Get& get,
+                          const ScriptResult& result) const {
   GetReply reply{.call = get.call, .key = get.key, .outcome = Outcome::wait};
   if (result.word == "rejoined" && tells_ != Tells::nothing) {
     context.note("was out of the list: all that it has is void");
@@ -90,8 +90,8 @@ void RedisSeat::answer(SeatContext& context, const Request& request, const Get& 
   context.send(request.from, reply);
 }
 
-void RedisSeat::tell_fill(SeatContext& context, const Fill& fill,
-                          const ScriptResult& result) const {
+void RedisAdapter::tell_fill(AdapterContext& context, const Fill& fill,
+                             const ScriptResult& result) const {
   if (tells_ == Tells::nothing) return;
   if (result.word == "late") {
     context.note("refuses version {} of {}: the lease is over", fill.row.version, fill.key);
@@ -104,7 +104,7 @@ void RedisSeat::tell_fill(SeatContext& context, const Fill& fill,
 }
 
 // When a row of reads is over.
-void RedisSeat::tell_hits(SeatContext& context) {
+void RedisAdapter::tell_hits(AdapterContext& context) {
   constexpr unsigned reads_min = 3;
   constexpr Duration lull = 500ms;
   if (tells_ != Tells::surprises || reads_ < reads_min || context.now() - last_read_at_ < lull)
@@ -113,7 +113,7 @@ void RedisSeat::tell_hits(SeatContext& context) {
   hits_ = reads_ = 0;
 }
 
-void RedisSeat::give_up(std::string_view trouble) const {
+void RedisAdapter::give_up(std::string_view trouble) const {
   throw ExternalError(fmt::format("the Redis at {} {}", server_.address(), trouble));
 }
 

@@ -16,9 +16,9 @@ namespace dsys::cache {
 // What a seat says in the story.
 enum class Tells : std::uint8_t { nothing, surprises, each_step };
 
-class RedisSeat final : public engines::LiveNode {
+class RedisAdapter final : public engines::LiveNode {
  public:
-  RedisSeat(RedisServer& server, CacheConfig config, Tells tells)
+  RedisAdapter(RedisServer& server, CacheConfig config, Tells tells)
       : server_(server), config_(std::move(config)), tells_(tells) {}
 
   void on_start(AnyContext& context, std::span<const SharedValue> disk) override;
@@ -26,7 +26,7 @@ class RedisSeat final : public engines::LiveNode {
   void look(AnyContext& context) override;
 
  private:
-  using SeatContext = Context<SeatProtocol>;
+  using AdapterContext = Context<AdapterProtocol>;
 
   struct Request {
     NodeId from{};
@@ -35,11 +35,11 @@ class RedisSeat final : public engines::LiveNode {
     Time since{};           // by the machine's clock
   };
 
-  void hear(SeatContext& context, const Request& request, const RedisReply& reply);
-  void tell_hits(SeatContext& context);
-  void answer(SeatContext& context, const Request& request, const Get& get,
+  void hear(AdapterContext& context, const Request& request, const RedisReply& reply);
+  void tell_hits(AdapterContext& context);
+  void answer(AdapterContext& context, const Request& request, const Get& get,
               const ScriptResult& result) const;
-  void tell_fill(SeatContext& context, const Fill& fill, const ScriptResult& result) const;
+  void tell_fill(AdapterContext& context, const Fill& fill, const ScriptResult& result) const;
   [[noreturn]] void give_up(std::string_view trouble) const;
 
   RedisServer& server_;

@@ -16,7 +16,7 @@ struct RedisRuns {
 };
 DSYS_DESCRIBE(RedisRuns, milliseconds)
 
-struct SeatProtocol : CacheProtocol {
+struct AdapterProtocol : CacheProtocol {
   using Output = OneOf<RedisRuns, Get, Fill, Invalidate>;
 };
 

@@ -20,76 +20,77 @@ Tells tells_in(const Scenario& scenario) {
 }
 
 // "k1 is a cache", or "k1 to k3 are caches".
-std::string introduced(const std::vector<NodeId>& seats, const char* one, const char* several) {
-  if (seats.size() == 1) return fmt::format("{} is {}", seats.front(), one);
-  return fmt::format("{} {} {} are {}", seats.front(), seats.size() == 2 ? "and" : "to",
-                     seats.back(), several);
+std::string introduced(const std::vector<NodeId>& slots, const char* one, const char* several) {
+  if (slots.size() == 1) return fmt::format("{} is {}", slots.front(), one);
+  return fmt::format("{} {} {} are {}", slots.front(), slots.size() == 2 ? "and" : "to",
+                     slots.back(), several);
 }
 
 // Redis takes each cache, whether that is given or under test.
-class CacheVenue final : public engines::Venue {
+class CacheVenue final : public engines::Deployment {
  public:
-  CacheVenue(net::Site& site, const engines::Setting& setting, const Scenario& scenario)
-      : site_(site), setting_(setting), tells_(tells_in(scenario)) {}
+  CacheVenue(net::RunResources& resources, const engines::EngineSettings& settings,
+             const Scenario& scenario)
+      : resources_(resources), settings_(settings), tells_(tells_in(scenario)) {}
 
   NodeFactory configure(NodeId self, const Value& config, const Implementation& given) override {
-    const auto note_seat = [&](NodeId seat, const CacheConfig& own) {
-      seats_[own.role].push_back(seat);
-      if (own.role == Role::cache) configs_[seat] = own;
-      return given(seat, own);
+    const auto note_slot = [&](NodeId slot, const CacheConfig& own) {
+      slots_[own.role].push_back(slot);
+      if (own.role == Role::cache) configs_[slot] = own;
+      return given(slot, own);
     };
-    return implementation<CacheConfig>(note_seat).make(self, config);
+    return implementation<CacheConfig>(note_slot).make(self, config);
   }
 
-  NodeFactory take(NodeId seat) override {
-    if (!configs_.contains(seat)) return nullptr;
-    servers_.try_emplace(seat, site_, setting_, seat);
-    return [this, seat] {
-      return std::make_unique<RedisSeat>(servers_.at(seat), configs_.at(seat), tells_);
+  NodeFactory take(NodeId slot) override {
+    if (!configs_.contains(slot)) return nullptr;
+    servers_.try_emplace(slot, resources_, settings_, slot);
+    return [this, slot] {
+      return std::make_unique<RedisAdapter>(servers_.at(slot), configs_.at(slot), tells_);
     };
   }
 
   std::string who() const override {
     const std::string topology =
         fmt::format("c1, ... are users, {}, d1 is the database. {}",
-                    introduced(seats_.at(Role::application), "an application", "applications"),
-                    introduced(seats_.at(Role::cache), "the cache", "caches"));
-    const auto& [seat, first] = *servers_.begin();
-    if (!setting_.is_own()) {
+                    introduced(slots_.at(Role::application), "an application", "applications"),
+                    introduced(slots_.at(Role::cache), "the cache", "caches"));
+    const auto& [slot, first] = *servers_.begin();
+    if (!settings_.is_own()) {
       return fmt::format(
           "{}: keys in your Redis {}, which begin with {} and are removed afterwards. A cache that "
           "crashes comes back empty, and your Redis runs on.",
-          topology, first.version(), setting_.prefix);
+          topology, first.version(), settings_.prefix);
     }
     if (servers_.size() == 1)
       return fmt::format("{}: Redis {} at {}.", topology, first.version(), first.address());
-    return fmt::format("{}: each a Redis {} ({} at {}).", topology, first.version(), seat,
+    return fmt::format("{}: each a Redis {} ({} at {}).", topology, first.version(), slot,
                        first.address());
   }
 
   void open() override {
-    site_.start_servers();
-    for (auto& [seat, server] : servers_) server.open();
+    resources_.start_servers();
+    for (auto& [slot, server] : servers_) server.open();
   }
 
   // An endpoint that is gone is waited for once, and does not keep the others untidy.
   void tidy_up() override {
     std::map<std::string, std::string> troubles;  // by address
-    for (auto& [seat, server] : servers_) {
+    for (auto& [slot, server] : servers_) {
       if (troubles.contains(server.address())) continue;
       if (const auto trouble = server.tidy_up()) troubles[server.address()] = *trouble;
     }
     if (troubles.empty()) return;
     throw ExternalError(
         fmt::format("the Redis at {} {}; keys {}:* that may be left there expire within an hour",
-                    troubles.begin()->first, troubles.begin()->second, setting_.prefix));
+                    troubles.begin()->first, troubles.begin()->second, settings_.prefix));
   }
 
  private:
-  net::Site& site_;
-  const engines::Setting& setting_;
+  net::RunResources& resources_;
+  const engines::EngineSettings& settings_;
   Tells tells_;
-  std::map<Role, std::vector<NodeId>> seats_;
+  std::map<Role, std::vector<NodeId>> slots_;
   std::map<NodeId, CacheConfig> configs_;  // of caches
   std::map<NodeId, RedisServer> servers_;
 };
@@ -105,7 +106,7 @@ problem::Problem problem_on_redis() {
 constexpr const char* evicts_otherwise =
     "Redis bounds bytes, not rows, and picks its victims from a sample";
 
-std::vector<engines::SetAside> not_played_on_redis() {
+std::vector<engines::Exclusion> not_played_on_redis() {
   return {{{"victims", "fashion"}, evicts_otherwise},
           {{"clock"}, "Redis goes by the date of the machine, which dsys does not set"},
           {{"first-rows", "changing-lru", "changing-lfu", "ageing-lru", "ageing-lfu", "lives",
@@ -144,7 +145,7 @@ const engines::Engine& engine() {
                 {"cache.delete-first", {"CA-S1", "writers"}},
                 {"cache.replica-read", {"CA-S1", "writers"}},
                 {"cache.write-behind-loss", {"CA-S7", "few-writes"}}},
-      .make_venue = engines::venue_of<CacheVenue>};
+      .make_deployment = engines::deployment_of<CacheVenue>};
   return on_redis;
 }
 

@@ -10,9 +10,10 @@
 namespace dsys::cache {
 namespace {
 
-net::Address address_for(net::Site& site, const engines::Setting& setting, NodeId seat) {
-  if (setting.is_own()) return site.take_address();
-  return setting.endpoints[(node_number(seat) - 1) % setting.endpoints.size()];
+net::Address address_for(net::RunResources& resources, const engines::EngineSettings& settings,
+                         NodeId slot) {
+  if (settings.is_own()) return resources.take_address();
+  return settings.endpoints[(node_number(slot) - 1) % settings.endpoints.size()];
 }
 
 // Out of the reply to INFO.
@@ -29,15 +30,16 @@ std::string version_in(const RedisReply& reply) {
 
 }  // namespace
 
-RedisServer::RedisServer(net::Site& site, const engines::Setting& setting, NodeId seat)
-    : site_(site),
-      setting_(setting),
-      seat_(seat),
-      client_(site.board(), address_for(site, setting, seat)) {
+RedisServer::RedisServer(net::RunResources& resources, const engines::EngineSettings& settings,
+                         NodeId slot)
+    : resources_(resources),
+      settings_(settings),
+      slot_(slot),
+      client_(resources.poller(), address_for(resources, settings, slot)) {
   if (!is_own()) return;
   // No snapshots: a cache that came back with one would have missed what became invalid.
-  site.add_server(seat, {setting.installation.place, "--bind", "127.0.0.1", "--port",
-                         std::to_string(client_.address().port), "--save", ""});
+  resources.add_server(slot, {settings.installation.place, "--bind", "127.0.0.1", "--port",
+                              std::to_string(client_.address().port), "--save", ""});
 }
 
 void RedisServer::open() {
@@ -47,7 +49,7 @@ void RedisServer::open() {
     return reply.trouble.empty();
   };
   if (is_own()) {
-    site_.wait_until_ready(serves);
+    resources_.wait_until_ready(serves);
   } else if (!serves()) {
     throw ExternalError(
         fmt::format("--endpoints: {} {}; name a Redis without TLS and password, or let --engine "
@@ -64,7 +66,7 @@ void RedisServer::begin_life() {
 
 RedisKeys RedisServer::use_keys(std::string_view key) {
   if (is_own()) return redis_keys("cache", key);
-  RedisKeys keys = redis_keys(fmt::format("{}:{}.{}", setting_.prefix, seat_, lives_), key);
+  RedisKeys keys = redis_keys(fmt::format("{}:{}.{}", settings_.prefix, slot_, lives_), key);
   used_.insert(keys.begin(), keys.end());
   return keys;
 }
@@ -86,7 +88,7 @@ RedisReply RedisServer::ask(const RedisCommand& command) {
   client_.is_cut_off() ? client_.hang_up() : client_.disown();
   client_.send(command);
   std::optional<RedisReply> reply;
-  site_.wait_until([&] { return (reply = client_.take()) || client_.is_cut_off(); }, patience);
+  resources_.wait_until([&] { return (reply = client_.take()) || client_.is_cut_off(); }, patience);
   if (reply) return *reply;
   return {.trouble =
               client_.is_cut_off() ? "cannot be reached, or is no Redis" : "does not answer"};

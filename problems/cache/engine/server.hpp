@@ -18,12 +18,12 @@ class RedisServer {
   static constexpr Duration patience = 10s;
 
   // Of several endpoints the first cache gets the first, and so on in turn.
-  RedisServer(net::Site& site, const engines::Setting& setting, NodeId seat);
+  RedisServer(net::RunResources& resources, const engines::EngineSettings& settings, NodeId slot);
 
   // Waits until it serves. Throws ExternalError.
   void open();
 
-  bool is_own() const { return setting_.is_own(); }
+  bool is_own() const { return settings_.is_own(); }
   const std::string& version() const { return version_; }
   const std::string& address() const { return client_.address().text; }
   RedisClient& client() { return client_; }
@@ -38,9 +38,9 @@ class RedisServer {
  private:
   RedisReply ask(const RedisCommand& command);
 
-  net::Site& site_;
-  const engines::Setting& setting_;
-  NodeId seat_;
+  net::RunResources& resources_;
+  const engines::EngineSettings& settings_;
+  NodeId slot_;
   RedisClient client_;
   std::string version_;
   unsigned lives_ = 0;

@@ -92,7 +92,7 @@ std::optional<RedisReply> take_reply(std::string& received) {
 }
 
 void RedisClient::send(const RedisCommand& command) {
-  if (!stream_) stream_.emplace(board_, address_);
+  if (!stream_) stream_.emplace(poller_, address_);
   stream_->send(bytes_of(command));
   ++owed_;
 }

@@ -27,8 +27,8 @@ std::optional<RedisReply> take_reply(std::string& received);
 // and answers them in their order.
 class RedisClient {
  public:
-  RedisClient(net::Switchboard& board, net::Address address)
-      : board_(board), address_(std::move(address)) {}
+  RedisClient(net::Poller& poller, net::Address address)
+      : poller_(poller), address_(std::move(address)) {}
 
   const net::Address& address() const { return address_; }
 
@@ -43,7 +43,7 @@ class RedisClient {
   void hang_up();
 
  private:
-  net::Switchboard& board_;
+  net::Poller& poller_;
   net::Address address_;
   std::optional<net::Stream> stream_;
   std::size_t owed_ = 0;  // replies

@@ -42,7 +42,7 @@ const problem::Problem& problem() {
        .alternatives = alternatives(),
        .mark_operation = mark_operation,
        .make_metrics = make_metrics,
-       .own_verbs = {simulate_verb(), trace_verb(), writes_verb()}});
+       .custom_subcommands = {simulate_verb(), trace_verb(), writes_verb()}});
   return whole;
 }
 

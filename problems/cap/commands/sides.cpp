@@ -21,8 +21,8 @@
 namespace dsys::cap {
 namespace {
 
+using problem::CustomValues;
 using problem::last_value;
-using problem::OwnValues;
 using terminal::Terminal;
 
 constexpr Time split_at = 1s;
@@ -257,7 +257,7 @@ Json json_of(const Question& question, const std::vector<Column>& columns) {
           {"stores", stores}};
 }
 
-void show(const OwnValues& values, bool json, Terminal& terminal) {
+void show(const CustomValues& values, bool json, Terminal& terminal) {
   const Question question{
       .seed = parse_integer("--seed", last_value(values, "seed", "1"), 0, UINT64_MAX),
       .replicas =
@@ -271,7 +271,7 @@ void show(const OwnValues& values, bool json, Terminal& terminal) {
 
 }  // namespace
 
-problem::OwnVerb sides_demo() {
+problem::CustomSubcommand sides_demo() {
   return {.options = {{"--delay", "MS", "so many milliseconds a message takes, up to 100 (10)"}},
           .show = show};
 }

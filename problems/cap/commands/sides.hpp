@@ -6,6 +6,6 @@
 
 namespace dsys::cap {
 
-problem::OwnVerb sides_demo();
+problem::CustomSubcommand sides_demo();
 
 }  // namespace dsys::cap

@@ -72,7 +72,7 @@ void check_key(std::string_view argument, std::string_view key) {
   }
 }
 
-void read_files(const problem::OwnValues& values, Exhibit& exhibit) {
+void read_files(const problem::CustomValues& values, Exhibit& exhibit) {
   const table::LayoutRequest wish{
       .use = table::Use::keys,
       .columns = table::columns_named(last_value(values, "columns", "")),
@@ -103,7 +103,7 @@ void read_files(const problem::OwnValues& values, Exhibit& exhibit) {
   }
 }
 
-void read_keys(const problem::OwnValues& values, Exhibit& exhibit) {
+void read_keys(const problem::CustomValues& values, Exhibit& exhibit) {
   exhibit.listed = all_values(values, "key");
   for (const std::string& key : exhibit.listed) check_key("--key", key);
   const std::vector<std::string> paths = all_values(values, "keys");
@@ -127,8 +127,8 @@ void read_keys(const problem::OwnValues& values, Exhibit& exhibit) {
 
 }  // namespace
 
-const std::vector<problem::OwnOption>& exhibit_options() {
-  static const std::vector<problem::OwnOption> options{
+const std::vector<problem::CustomOption>& exhibit_options() {
+  static const std::vector<problem::CustomOption> options{
       {"--virtual-nodes", "N", "points of each node on the ring (160)"},
       {"--weight", "NODE=W", "a node with W times the points, such as server2=3", true},
       {"--key", "KEY", "a key to look up", true},
@@ -140,7 +140,7 @@ const std::vector<problem::OwnOption>& exhibit_options() {
   return options;
 }
 
-Exhibit read_exhibit(const problem::OwnValues& values) {
+Exhibit read_exhibit(const problem::CustomValues& values) {
   Exhibit exhibit;
   const auto whole = [&](std::string_view name, std::string_view otherwise, std::uint64_t highest) {
     return static_cast<std::uint32_t>(

@@ -22,9 +22,9 @@ struct Exhibit {
   std::vector<std::string> accounts;  // of each file: what was taken for the key
 };
 
-const std::vector<problem::OwnOption>& exhibit_options();
+const std::vector<problem::CustomOption>& exhibit_options();
 
 // Throws UsageError that names the argument and says what would be right.
-Exhibit read_exhibit(const problem::OwnValues& values);
+Exhibit read_exhibit(const problem::CustomValues& values);
 
 }  // namespace dsys::hashring

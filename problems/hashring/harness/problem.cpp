@@ -10,7 +10,7 @@ namespace dsys::hashring {
 
 namespace {
 
-void show_exhibit(const problem::OwnValues& values, bool json, terminal::Terminal& terminal) {
+void show_exhibit(const problem::CustomValues& values, bool json, terminal::Terminal& terminal) {
   const Exhibit exhibit = read_exhibit(values);
   for (const std::string& account : exhibit.accounts) table::tell(account);
   return json ? show_json(exhibit, terminal) : show(exhibit, terminal);
@@ -48,7 +48,7 @@ const problem::Problem& problem() {
        .reference = reference(),
        .flaws = flaws(),
        .mark_operation = mark_operation,
-       .own_demo = problem::OwnVerb{.options = exhibit_options(), .show = show_exhibit}});
+       .own_demo = problem::CustomSubcommand{.options = exhibit_options(), .show = show_exhibit}});
   return whole;
 }
 

@@ -17,14 +17,14 @@ namespace dsys::loadbalancer {
 namespace {
 
 using problem::all_values;
+using problem::CustomValues;
 using problem::last_value;
-using problem::OwnValues;
 
 constexpr std::uint64_t backends_max = 1'000;
 constexpr std::uint64_t weight_max = 100;
 constexpr std::uint64_t requests_max = 50'000'000;  // of one policy: some seconds
 
-std::uint32_t whole(const OwnValues& values, std::string_view name, std::string_view otherwise,
+std::uint32_t whole(const CustomValues& values, std::string_view name, std::string_view otherwise,
                     std::uint64_t lowest, std::uint64_t highest) {
   return static_cast<std::uint32_t>(parse_integer(
       fmt::format("--{}", name), last_value(values, name, otherwise), lowest, highest));
@@ -52,7 +52,7 @@ std::vector<double> read_loads(const std::string& word) {
 }
 
 // "5,1,1"
-std::vector<std::uint32_t> read_weights(const OwnValues& values) {
+std::vector<std::uint32_t> read_weights(const CustomValues& values) {
   const std::string word = last_value(values, "weights", "");
   if (word.empty()) {
     const std::string nodes = last_value(values, "nodes", "10");
@@ -99,7 +99,7 @@ Duration read_stale(const std::string& word) {
       fmt::format("--stale {}: must be a time from 1ms to 60m, such as 50ms", in_quotes(word)));
 }
 
-std::vector<const Entrant*> read_policies(const OwnValues& values) {
+std::vector<const Entrant*> read_policies(const CustomValues& values) {
   std::vector<const Entrant*> chosen;
   for (const std::string& word : all_values(values, "policy")) {
     if (word == "all") {
@@ -127,7 +127,7 @@ void check_size(const Exhibit& exhibit) {
 
 }  // namespace
 
-Exhibit read_exhibit(const OwnValues& values) {
+Exhibit read_exhibit(const CustomValues& values) {
   Exhibit exhibit;
   Question& question = exhibit.question;
   question.weights = read_weights(values);
@@ -148,7 +148,7 @@ Exhibit read_exhibit(const OwnValues& values) {
   return exhibit;
 }
 
-problem::OwnVerb exhibit_demo() {
+problem::CustomSubcommand exhibit_demo() {
   return {.options = {{"--backends", "N", "how many (10)"},
                       {"--policy", "NAME", "one to show, such as round-robin; else all", true},
                       {"--load", "PERCENT", "of what all can serve (80%); 10%..95% draws a chart"},
@@ -161,7 +161,7 @@ problem::OwnVerb exhibit_demo() {
                       {"--subset", "N", "backends that each balancer knows (all)"},
                       {"--stale", "TIME", "so old is what balancers know of loads, such as 50ms"},
                       {"--csv", "", "a table for a spreadsheet"}},
-          .show = [](const OwnValues& values, bool json, terminal::Terminal& terminal) {
+          .show = [](const CustomValues& values, bool json, terminal::Terminal& terminal) {
             show(read_exhibit(values), json, terminal);
           }};
 }

@@ -16,8 +16,8 @@ struct Exhibit {
 };
 
 // Throws UsageError that names the argument and says what would be right.
-Exhibit read_exhibit(const problem::OwnValues& values);
+Exhibit read_exhibit(const problem::CustomValues& values);
 
-problem::OwnVerb exhibit_demo();
+problem::CustomSubcommand exhibit_demo();
 
 }  // namespace dsys::loadbalancer

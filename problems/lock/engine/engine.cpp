@@ -11,15 +11,17 @@
 namespace dsys::lock {
 namespace {
 
-class LockVenue final : public engines::Venue {
+class LockVenue final : public engines::Deployment {
  public:
-  LockVenue(net::Site& site, const engines::Setting& setting, const Scenario& scenario)
-      : etcd_(site, setting, LockConfig{}.store),
-        habits_{.is_shared = !setting.is_own(), .forgets_at_once = scenario.name == "compaction"} {}
+  LockVenue(net::RunResources& resources, const engines::EngineSettings& settings,
+            const Scenario& scenario)
+      : etcd_(resources, settings, LockConfig{}.store),
+        habits_{.is_shared = !settings.is_own(), .forgets_at_once = scenario.name == "compaction"} {
+  }
 
-  NodeFactory take(NodeId seat) override {
-    if (seat != LockConfig{}.store) return nullptr;
-    return [this] { return std::make_unique<StoreSeat>(etcd_, *witness_, habits_); };
+  NodeFactory take(NodeId slot) override {
+    if (slot != LockConfig{}.store) return nullptr;
+    return [this] { return std::make_unique<StoreAdapter>(etcd_, *witness_, habits_); };
   }
   std::string who() const override {
     return "n1, n2, ... are clients; r1 is the resource, a counter that checks fencing tokens. " +
@@ -34,7 +36,7 @@ class LockVenue final : public engines::Venue {
 
  private:
   engines::Etcd etcd_;
-  StoreSeat::Habits habits_;
+  StoreAdapter::Habits habits_;
   std::optional<Witness> witness_;
 };
 
@@ -140,7 +142,7 @@ const engines::Engine& engine() {
       .not_played = {{{"lock.async-replica"}, "it is the flaw of a store that etcd is not"}},
       .not_played_at_endpoints = {{{"compaction"}, "it would compact the keys of others, too"}},
       .flaws = real_flaws(),
-      .make_venue = engines::venue_of<LockVenue>};
+      .make_deployment = engines::deployment_of<LockVenue>};
   return on_etcd;
 }
 

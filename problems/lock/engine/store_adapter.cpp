@@ -14,7 +14,7 @@ constexpr Duration talk_timeout = 3s;
 constexpr std::size_t talks_max = 400;  // what a program asks beyond them is lost
 constexpr Duration short_while = 15ms;
 
-void StoreSeat::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
+void StoreAdapter::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
   const LockProtocol::Message request(message);
   const auto* const watch = request.as<WatchCreateRequest>();
   if (watch != nullptr) end_watch(from, watch->watch_id);
@@ -30,7 +30,7 @@ void StoreSeat::on_message(AnyContext& context, NodeId from, const SharedValue& 
                     .since = context.now()});
 }
 
-void StoreSeat::look(AnyContext& context) {
+void StoreAdapter::look(AnyContext& context) {
   LockContext own(context);
   talks_.remove_if([&](Talk& talk) {
     talk.call->take([&](const JsonView& said) { hear(own, talk, said); });
@@ -46,7 +46,7 @@ void StoreSeat::look(AnyContext& context) {
   do_chores(own);
 }
 
-void StoreSeat::end_watch(NodeId client, Call id) {
+void StoreAdapter::end_watch(NodeId client, Call id) {
   talks_.remove_if([&](const Talk& talk) {
     const auto* const watch = talk.request.as<WatchCreateRequest>();
     return watch != nullptr && talk.client == client && watch->watch_id == id;
@@ -54,7 +54,7 @@ void StoreSeat::end_watch(NodeId client, Call id) {
 }
 
 // Watches end, and tell nobody.
-void StoreSeat::hang_up() {
+void StoreAdapter::hang_up() {
   for (const Talk& talk : talks_) {
     if (talk.attempt != nullptr) talk.attempt->state = Attempt::State::in_doubt;
   }
@@ -63,7 +63,7 @@ void StoreSeat::hang_up() {
   chore_.reset();
 }
 
-void StoreSeat::hear(LockContext& context, Talk& talk, const JsonView& said) {
+void StoreAdapter::hear(LockContext& context, Talk& talk, const JsonView& said) {
   const auto message = from_gateway(etcd_.space(), talk.request, said, witness_.told());
   if (!message)
     return context.note("etcd has no answer for {}: {}", talk.client, engines::error_in(said));
@@ -89,7 +89,7 @@ void StoreSeat::hear(LockContext& context, Talk& talk, const JsonView& said) {
   answers_.push_back(std::move(answer));
 }
 
-void StoreSeat::hear_changes(Time now) {
+void StoreAdapter::hear_changes(Time now) {
   if (changes_ == nullptr) {
     if (now < watch_again_at_) return;
     watch_again_at_ = now + short_while;
@@ -107,7 +107,7 @@ void StoreSeat::hear_changes(Time now) {
   if (changes_->is_over()) changes_.reset();
 }
 
-void StoreSeat::give_answers(LockContext& context) {
+void StoreAdapter::give_answers(LockContext& context) {
   answers_.remove_if([&](const Answer& answer) {
     if (answer.rests_on > witness_.told()) return false;
     witness_.tell_end(context, answer.revoked, Cause::revoked);
@@ -116,7 +116,7 @@ void StoreSeat::give_answers(LockContext& context) {
   });
 }
 
-void StoreSeat::do_chores(LockContext& context) {
+void StoreAdapter::do_chores(LockContext& context) {
   if (chore_ != nullptr && !chore_->is_over()) return;
   chore_.reset();
   if (habits_.forgets_at_once && compacted_ < witness_.told()) {

@@ -12,7 +12,7 @@
 
 namespace dsys::lock {
 
-class StoreSeat final : public engines::LiveNode {
+class StoreAdapter final : public engines::LiveNode {
  public:
   struct Habits {
     bool is_shared = false;        // others write to this etcd, too
@@ -20,9 +20,9 @@ class StoreSeat final : public engines::LiveNode {
   };
 
   // Both outlive a crash of the seat.
-  StoreSeat(engines::Etcd& etcd, Witness& witness, Habits habits)
+  StoreAdapter(engines::Etcd& etcd, Witness& witness, Habits habits)
       : etcd_(etcd), witness_(witness), habits_(habits) {}
-  ~StoreSeat() override { hang_up(); }
+  ~StoreAdapter() override { hang_up(); }
 
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override;
   void look(AnyContext& context) override;

@@ -5,7 +5,7 @@
 
 namespace dsys::queue {
 
-problem::OwnVerb delivery_verb();   // one crash at several moments, by each way to deliver
-problem::OwnVerb retention_verb();  // the same records, by each way to get rid of old ones
+problem::CustomSubcommand delivery_verb();   // one crash at several moments, by each way to deliver
+problem::CustomSubcommand retention_verb();  // the same records, by each way to get rid of old ones
 
 }  // namespace dsys::queue

@@ -21,8 +21,8 @@
 namespace dsys::queue {
 namespace {
 
+using problem::CustomValues;
 using problem::last_value;
-using problem::OwnValues;
 using terminal::Terminal;
 
 constexpr std::uint32_t records_made = 12;
@@ -164,7 +164,7 @@ std::vector<CrashPoint> points_of(const std::string& word) {
       fmt::format("--crash {}: must be one of {}", in_quotes(word), fmt::join(names, ", ")));
 }
 
-void deliver(const OwnValues& values, bool json, Terminal& terminal) {
+void deliver(const CustomValues& values, bool json, Terminal& terminal) {
   const std::uint64_t seed =
       parse_integer("--seed", last_value(values, "seed", "1"), 0, UINT32_MAX);
   const std::vector<CrashPoint> points = points_of(last_value(values, "crash", ""));
@@ -202,7 +202,7 @@ void deliver(const OwnValues& values, bool json, Terminal& terminal) {
 
 }  // namespace
 
-problem::OwnVerb delivery_verb() {
+problem::CustomSubcommand delivery_verb() {
   return {.name = "delivery",
           .summary = "what becomes of records when a consumer dies, by each way to deliver",
           .options = {{.flag = "--crash",

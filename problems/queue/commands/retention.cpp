@@ -19,8 +19,8 @@
 namespace dsys::queue {
 namespace {
 
+using problem::CustomValues;
 using problem::last_value;
-using problem::OwnValues;
 using terminal::Terminal;
 
 constexpr std::uint64_t hourly_records = 20;
@@ -96,7 +96,7 @@ Json in_json(const Kept& kept, Offset committed) {
           {"resumes_at", resumes_at(kept.log, committed)}};
 }
 
-void retain(const OwnValues& values, bool json, Terminal& terminal) {
+void retain(const CustomValues& values, bool json, Terminal& terminal) {
   const std::uint64_t hours = parse_integer("--hours", last_value(values, "hours", "8"), 1, 1000);
   const std::uint64_t kilobytes =
       parse_integer("--kilobytes", last_value(values, "kilobytes", "12"), 1, 1000);
@@ -133,7 +133,7 @@ void retain(const OwnValues& values, bool json, Terminal& terminal) {
 
 }  // namespace
 
-problem::OwnVerb retention_verb() {
+problem::CustomSubcommand retention_verb() {
   return {.name = "retention",
           .summary = "what is still in a log after a while, by each way to delete old records",
           .options = {{.flag = "--hours", .value = "N", .help = "how long records are kept"},

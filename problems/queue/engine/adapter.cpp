@@ -8,7 +8,7 @@ namespace dsys::queue {
 
 constexpr std::size_t waiting_max = 200;  // what a program sends beyond them is lost
 
-void KafkaSeat::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
+void KafkaAdapter::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
   const std::pair next{from, Message(message)};
   if (!wire::fits(next.second)) {
     return context.note("drops the {} of {}: a field is too large for Kafka", message->type_name(),
@@ -24,7 +24,7 @@ void KafkaSeat::on_message(AnyContext& context, NodeId from, const SharedValue& 
   advance(own, line);
 }
 
-void KafkaSeat::look(AnyContext& context) {
+void KafkaAdapter::look(AnyContext& context) {
   QueueContext own(context);
   for (auto& [name, line] : lines_) {
     if (line.hear == nullptr) continue;
@@ -37,7 +37,7 @@ void KafkaSeat::look(AnyContext& context) {
   }
 }
 
-void KafkaSeat::advance(QueueContext& context, Line& line) {
+void KafkaAdapter::advance(QueueContext& context, Line& line) {
   while (line.hear == nullptr && !line.waiting.empty()) {
     const auto [from, message] = line.waiting.front();
     line.waiting.pop_front();
@@ -45,7 +45,7 @@ void KafkaSeat::advance(QueueContext& context, Line& line) {
   }
 }
 
-void KafkaSeat::send(NodeId client, std::string_view request, Hear hear) {
+void KafkaAdapter::send(NodeId client, std::string_view request, Hear hear) {
   Line& line = lines_[line_of(client)];
   if (line.stream == nullptr || !line.stream->is_open()) line.stream = server_.connect();
   line.stream->send(request);

@@ -15,9 +15,9 @@
 
 namespace dsys::queue {
 
-class KafkaSeat : public engines::LiveNode {
+class KafkaAdapter : public engines::LiveNode {
  public:
-  explicit KafkaSeat(const KafkaServer& server) : server_(server) {}
+  explicit KafkaAdapter(const KafkaServer& server) : server_(server) {}
 
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override;
   void look(AnyContext& context) override;

@@ -2,27 +2,27 @@
 
 namespace dsys::queue {
 
-void BrokerSeat::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
+void BrokerAdapter::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
   end_old_connections();
-  KafkaSeat::on_message(context, from, message);
+  KafkaAdapter::on_message(context, from, message);
 }
 
-void BrokerSeat::look(AnyContext& context) {
+void BrokerAdapter::look(AnyContext& context) {
   end_old_connections();
-  KafkaSeat::look(context);
+  KafkaAdapter::look(context);
 }
 
 // However slow Kafka is, a new process does not get the answers for the one before it.
-void BrokerSeat::end_old_connections() {
+void BrokerAdapter::end_old_connections() {
   for (const NodeId client : std::exchange(memory_.started, {})) hang_up(client);
 }
 
-void BrokerSeat::serve(QueueContext& /*context*/, NodeId from, const Message& message) {
+void BrokerAdapter::serve(QueueContext& /*context*/, NodeId from, const Message& message) {
   if (const auto* const one = message.as<Produce>()) produce(from, *one);
   if (const auto* const one = message.as<Fetch>()) fetch(from, *one);
 }
 
-void BrokerSeat::produce(NodeId from, const Produce& message) {
+void BrokerAdapter::produce(NodeId from, const Produce& message) {
   const auto answer = [this, from, message](QueueContext& context, const wire::Position& stored) {
     const Status status = *wire::status_of(stored.error);
     if (status == Status::fenced) {
@@ -40,7 +40,7 @@ void BrokerSeat::produce(NodeId from, const Produce& message) {
 }
 
 // Kafka limits an answer by bytes; a client counts the records by itself (max.poll.records).
-void BrokerSeat::fetch(NodeId from, const Fetch& message) {
+void BrokerAdapter::fetch(NodeId from, const Fetch& message) {
   const auto answer = [this, from, message](QueueContext& context, const wire::Fetched& fetched) {
     if (fetched.error == wire::Error::offset_out_of_range) return tell_bounds(from, message);
     FetchReply reply{.partition = message.partition,
@@ -58,7 +58,7 @@ void BrokerSeat::fetch(NodeId from, const Fetch& message) {
 }
 
 // Kafka refuses an offset without saying which it has: each bound is a question of its own.
-void BrokerSeat::tell_bounds(NodeId from, const Fetch& message) {
+void BrokerAdapter::tell_bounds(NodeId from, const Fetch& message) {
   const auto go_on = [this, from, message](QueueContext& /*context*/, const wire::Position& start) {
     const auto answer = [from, message, start](QueueContext& context, const wire::Position& end) {
       if (start.error != wire::Error::none || end.error != wire::Error::none) return;

@@ -8,7 +8,7 @@
 
 namespace dsys::queue {
 
-class BrokerSeat final : public KafkaSeat {
+class BrokerAdapter final : public KafkaAdapter {
  public:
   // What outlives a crash of the seat.
   struct Memory {
@@ -16,7 +16,8 @@ class BrokerSeat final : public KafkaSeat {
     std::set<std::pair<Partition, Offset>> acknowledged{};  // for the story only
   };
 
-  BrokerSeat(const KafkaServer& server, Memory& memory) : KafkaSeat(server), memory_(memory) {}
+  BrokerAdapter(const KafkaServer& server, Memory& memory)
+      : KafkaAdapter(server), memory_(memory) {}
 
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override;
   void look(AnyContext& context) override;

@@ -4,18 +4,18 @@ namespace dsys::queue {
 
 constexpr Duration metadata_interval = 250ms;
 
-void ControllerSeat::on_start(AnyContext& context, std::span<const SharedValue> /*disk*/) {
+void ControllerAdapter::on_start(AnyContext& context, std::span<const SharedValue> /*disk*/) {
   QueueContext own(context);
   tell_judges(own, memory_.partitions);
   review(own);
 }
 
-void ControllerSeat::on_timer(AnyContext& context, const SharedValue& /*timer*/) {
+void ControllerAdapter::on_timer(AnyContext& context, const SharedValue& /*timer*/) {
   QueueContext own(context);
   review(own);
 }
 
-void ControllerSeat::review(QueueContext& context) {
+void ControllerAdapter::review(QueueContext& context) {
   context.set_timer(ReviewInterval{}, metadata_interval);
   if (is_asking(context.self())) return;
   if (memory_.grows_at && context.now() >= *memory_.grows_at) return grow(context.self());
@@ -31,7 +31,7 @@ void ControllerSeat::review(QueueContext& context) {
   ask(context.self(), wire::metadata(kafka_topic), tell);
 }
 
-void ControllerSeat::grow(NodeId self) {
+void ControllerAdapter::grow(NodeId self) {
   memory_.grows_at.reset();
   const std::uint32_t in_all = 2 * memory_.partitions;
   ask(self, wire::create_partitions(kafka_topic, in_all),
@@ -42,14 +42,14 @@ void ControllerSeat::grow(NodeId self) {
 }
 
 // Each partition has one copy, so nobody else ever leads it or is in sync.
-void ControllerSeat::tell_judges(QueueContext& context, std::size_t partitions) {
+void ControllerAdapter::tell_judges(QueueContext& context, std::size_t partitions) {
   for (; told_ < partitions; ++told_) {
     context.emit(StateChanged{
         {.partition = told_, .epoch = 1, .leader = kafka_broker, .isr = {kafka_broker}}});
   }
 }
 
-void ControllerSeat::serve(QueueContext& context, NodeId from, const Message& message) {
+void ControllerAdapter::serve(QueueContext& context, NodeId from, const Message& message) {
   const auto* const asked = message.as<InitProducer>();
   if (asked == nullptr) return;
   const std::pair instance{asked->name, asked->life};

@@ -14,7 +14,7 @@
 
 namespace dsys::queue {
 
-class ControllerSeat final : public KafkaSeat {
+class ControllerAdapter final : public KafkaAdapter {
  public:
   // What outlives a crash of the seat.
   struct Memory {
@@ -25,7 +25,8 @@ class ControllerSeat final : public KafkaSeat {
     std::map<std::pair<std::string, Life>, InitProducerReply> named{};
   };
 
-  ControllerSeat(const KafkaServer& server, Memory& memory) : KafkaSeat(server), memory_(memory) {}
+  ControllerAdapter(const KafkaServer& server, Memory& memory)
+      : KafkaAdapter(server), memory_(memory) {}
 
   void on_start(AnyContext& context, std::span<const SharedValue> disk) override;
   void on_timer(AnyContext& context, const SharedValue& timer) override;

@@ -18,10 +18,11 @@
 namespace dsys::queue {
 namespace {
 
-class QueueVenue final : public engines::Venue {
+class QueueVenue final : public engines::Deployment {
  public:
-  QueueVenue(net::Site& site, const engines::Setting& setting, const Scenario& scenario)
-      : server_(site, setting.installation),
+  QueueVenue(net::RunResources& resources, const engines::EngineSettings& settings,
+             const Scenario& scenario)
+      : server_(resources, settings.installation),
         staging_(staging_of(scenario.name)),
         controller_{.listeners = {node_id('r', 1)}, .grows_at = staging_.grows_at},
         group_{.tells_commits = staging_.tells_commits} {}
@@ -44,10 +45,10 @@ class QueueVenue final : public engines::Venue {
     };
   }
 
-  NodeFactory take(NodeId seat) override {
-    if (seat == kafka_broker) return seat_of<BrokerSeat>(broker_);
-    if (seat == config_.controller) return seat_of<ControllerSeat>(controller_);
-    if (seat == config_.coordinator) return seat_of<GroupSeat>(group_);
+  NodeFactory take(NodeId slot) override {
+    if (slot == kafka_broker) return slot_of<BrokerAdapter>(broker_);
+    if (slot == config_.controller) return slot_of<ControllerAdapter>(controller_);
+    if (slot == config_.coordinator) return slot_of<GroupAdapter>(group_);
     return nullptr;
   }
 
@@ -65,17 +66,17 @@ class QueueVenue final : public engines::Venue {
   void open() override { server_.open(config_.partitions, staging_.deleted); }
 
  private:
-  template <typename Seat>
-  NodeFactory seat_of(typename Seat::Memory& memory) {
-    return [this, &memory] { return std::make_unique<Seat>(server_, memory); };
+  template <typename Adapter>
+  NodeFactory slot_of(typename Adapter::Memory& memory) {
+    return [this, &memory] { return std::make_unique<Adapter>(server_, memory); };
   }
 
   KafkaServer server_;
   Staging staging_;
   QueueConfig config_{.role = Role::producer};  // a consumer's, if there is one
-  BrokerSeat::Memory broker_;
-  ControllerSeat::Memory controller_;
-  GroupSeat::Memory group_;
+  BrokerAdapter::Memory broker_;
+  ControllerAdapter::Memory controller_;
+  GroupAdapter::Memory group_;
 };
 
 // QU-S7 has two halves. That a commit is not late it checks at timers and at the end, and a real
@@ -92,7 +93,7 @@ problem::Problem problem_for_kafka() {
   return all;
 }
 
-std::vector<engines::SetAside> not_played_on_kafka() {
+std::vector<engines::Exclusion> not_played_on_kafka() {
   std::vector<std::string_view> of_brokers{"queue.reorder-inflight", "queue.no-fence",
                                            "queue.read-above-hw",    "queue.alone-in-sync",
                                            "queue.waits-for-all",    "queue.unclean-leader"};
@@ -101,7 +102,7 @@ std::vector<engines::SetAside> not_played_on_kafka() {
       if (line.text == "test broker") of_brokers.push_back(one.name);
     }
   }
-  std::vector<engines::SetAside> all{
+  std::vector<engines::Exclusion> all{
       {of_brokers, "the broker is under test there, and here Kafka is the broker"},
       {{"acknowledged", "few-in-sync", "queue.acks-one"}, "it takes three brokers"},
       {{"visibility", "queue.visibility-too-short"}, "its queue is no log"},
@@ -111,9 +112,10 @@ std::vector<engines::SetAside> not_played_on_kafka() {
        "only a limit of time tells a commit that is missing from one that is late"}};
   std::vector<std::string_view> others;
   for (const Scenario& one : problem().scenarios) {
-    const bool has_reason = std::any_of(all.begin(), all.end(), [&](const engines::SetAside& some) {
-      return std::find(some.names.begin(), some.names.end(), one.name) != some.names.end();
-    });
+    const bool has_reason =
+        std::any_of(all.begin(), all.end(), [&](const engines::Exclusion& some) {
+          return std::find(some.names.begin(), some.names.end(), one.name) != some.names.end();
+        });
     if (!has_reason && !is_staged(one.name)) others.push_back(one.name);
   }
   all.push_back({others, "it is timed for the simulated brokers and coordinator"});
@@ -148,7 +150,7 @@ const engines::Engine& engine() {
                      {{"QU-L8"}, "a real machine may stall for longer than three heartbeats"}},
       .not_played = not_played_on_kafka(),
       .flaws = flaws_on_kafka(),
-      .make_venue = engines::venue_of<QueueVenue>};
+      .make_deployment = engines::deployment_of<QueueVenue>};
   return on_kafka;
 }
 

@@ -23,14 +23,14 @@ std::string share_in_words(const std::vector<Ownership>& share) {
 
 }  // namespace
 
-void GroupSeat::serve(QueueContext& /*context*/, NodeId from, const Message& message) {
+void GroupAdapter::serve(QueueContext& /*context*/, NodeId from, const Message& message) {
   if (const auto* const one = message.as<Heartbeat>()) heartbeat(from, *one);
   if (const auto* const one = message.as<OffsetCommit>()) commit(from, *one);
 }
 
 // --- Who has which partition ---
 
-void GroupSeat::heartbeat(NodeId from, const Heartbeat& message) {
+void GroupAdapter::heartbeat(NodeId from, const Heartbeat& message) {
   const Client newcomer{.node = from,
                         .membership = {fmt::format("{}-{}", from, message.life)},
                         .told = {.life = message.life}};
@@ -44,7 +44,7 @@ void GroupSeat::heartbeat(NodeId from, const Heartbeat& message) {
       });
 }
 
-void GroupSeat::hear(QueueContext& context, Client& client, const wire::Standing& standing) {
+void GroupAdapter::hear(QueueContext& context, Client& client, const wire::Standing& standing) {
   if (standing.error != wire::Error::none) {
     context.note("{} is no member any more: it must join anew", client.node);
     client = {.node = client.node, .membership = {client.membership.id}, .told = client.told};
@@ -59,7 +59,8 @@ void GroupSeat::hear(QueueContext& context, Client& client, const wire::Standing
       });
 }
 
-void GroupSeat::adopt(QueueContext& context, Client& client, const wire::Assignment& assignment) {
+void GroupAdapter::adopt(QueueContext& context, Client& client,
+                         const wire::Assignment& assignment) {
   const auto is_taken = [&](const auto& one) { return !assignment.partitions.contains(one.first); };
   if (std::erase_if(client.assigned, is_taken) > 0) client.has_news = true;
   std::set<NodeId> expelled;  // Kafka takes a partition from nobody else who still holds it
@@ -82,7 +83,8 @@ void GroupSeat::adopt(QueueContext& context, Client& client, const wire::Assignm
   }
 }
 
-void GroupSeat::announce(QueueContext& context, Client& client, const wire::Committed& committed) {
+void GroupAdapter::announce(QueueContext& context, Client& client,
+                            const wire::Committed& committed) {
   client.has_news = false;
   client.told = {.life = client.told.life, .assignment = ++memory_.assignments};
   for (const auto& [partition, generation] : client.assigned) {
@@ -95,7 +97,7 @@ void GroupSeat::announce(QueueContext& context, Client& client, const wire::Comm
 
 // --- Offsets ---
 
-void GroupSeat::commit(NodeId from, const OffsetCommit& message) {
+void GroupAdapter::commit(NodeId from, const OffsetCommit& message) {
   const auto answer = [this, from, message](QueueContext& context, const wire::Outcome& outcome) {
     const bool is_taken = outcome.error == wire::Error::none;
     Offset& highest = memory_.highest_commits[message.partition];
@@ -115,7 +117,7 @@ void GroupSeat::commit(NodeId from, const OffsetCommit& message) {
 
 // A generation that still lasts stands for the member's present epoch, one that is over for the
 // epoch in which it began, and one that the node never had for a member that never joined.
-wire::Membership GroupSeat::membership_for(NodeId from, const OffsetCommit& message) {
+wire::Membership GroupAdapter::membership_for(NodeId from, const OffsetCommit& message) {
   const auto& grants = memory_.grants[message.partition];
   const auto grant = grants.find(message.generation);
   if (grant == grants.end() || grant->second.to->node != from) return {to_string(from)};

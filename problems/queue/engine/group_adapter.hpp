@@ -12,7 +12,7 @@
 
 namespace dsys::queue {
 
-class GroupSeat final : public KafkaSeat {
+class GroupAdapter final : public KafkaAdapter {
  public:
   struct Client {
     NodeId node{};
@@ -35,7 +35,7 @@ class GroupSeat final : public KafkaSeat {
     AssignmentNumber assignments = 0;
   };
 
-  GroupSeat(const KafkaServer& server, Memory& memory) : KafkaSeat(server), memory_(memory) {}
+  GroupAdapter(const KafkaServer& server, Memory& memory) : KafkaAdapter(server), memory_(memory) {}
 
  private:
   void serve(QueueContext& context, NodeId from, const Message& message) override;

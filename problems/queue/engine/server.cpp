@@ -60,10 +60,10 @@ Duration time_since_1970() {
   return std::chrono::system_clock::now().time_since_epoch();
 }
 
-KafkaServer::KafkaServer(net::Site& site, const engines::Installation& installation)
-    : site_(site), installation_(installation), address_(site.take_address()) {
+KafkaServer::KafkaServer(net::RunResources& resources, const engines::Installation& installation)
+    : resources_(resources), installation_(installation), address_(resources.take_address()) {
   check_version(installation.version);
-  site_.add_server(kafka_broker, java_with({"kafka.Kafka", settings_file}));
+  resources_.add_server(kafka_broker, java_with({"kafka.Kafka", settings_file}));
 }
 
 std::vector<std::string> KafkaServer::java_with(const std::vector<std::string>& words) const {
@@ -74,7 +74,7 @@ std::vector<std::string> KafkaServer::java_with(const std::vector<std::string>& 
 }
 
 std::unique_ptr<net::Stream> KafkaServer::connect() const {
-  return std::make_unique<net::Stream>(site_.board(), address_);
+  return std::make_unique<net::Stream>(resources_.poller(), address_);
 }
 
 // Asks until it is done: each part of a new broker is ready in its own time.
@@ -82,11 +82,11 @@ template <typename Answer>
 Answer KafkaServer::insist(const wire::Call<Answer>& call) {
   constexpr Duration between_attempts = 50ms;
   Answer answer;
-  site_.wait_until_ready([&] {
+  resources_.wait_until_ready([&] {
     const auto stream = connect();
     stream->send(call.request);
     std::optional<std::string> frame;
-    site_.wait_until_ready([&] {
+    resources_.wait_until_ready([&] {
       frame = net::take_frame(stream->received());
       return frame || !stream->is_open();
     });
@@ -94,21 +94,21 @@ Answer KafkaServer::insist(const wire::Call<Answer>& call) {
     answer = call.read(*frame);
     const wire::Error error = answer.error;
     if (error == wire::Error::none || error == wire::Error::topic_already_exists) return true;
-    site_.wait(between_attempts);
+    resources_.wait(between_attempts);
     return false;
   });
   return answer;
 }
 
 void KafkaServer::open(std::uint32_t partitions, Offset deleted) {
-  site_.need_room(megabytes_needed);
-  site_.folder().write(settings_file,
-                       fmt::format(fmt::runtime(server_settings), fmt::arg("broker", address_.text),
-                                   fmt::arg("controller", site_.take_address().text),
-                                   fmt::arg("session", kafka_session_timeout / 1ms)));
-  site_.run_tool(
+  resources_.need_room(megabytes_needed);
+  resources_.folder().write(
+      settings_file, fmt::format(fmt::runtime(server_settings), fmt::arg("broker", address_.text),
+                                 fmt::arg("controller", resources_.take_address().text),
+                                 fmt::arg("session", kafka_session_timeout / 1ms)));
+  resources_.run_tool(
       java_with({"kafka.tools.StorageTool", "format", "-t", cluster_id, "-c", settings_file}));
-  site_.start_servers();
+  resources_.start_servers();
   create(kafka_topic, partitions);
   for (Partition partition = 0; deleted > 0 && partition < partitions; ++partition) {
     const Produce old{.partition = partition, .acks = Acks::all};

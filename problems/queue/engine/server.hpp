@@ -23,7 +23,7 @@ Duration time_since_1970();
 class KafkaServer {
  public:
   // Throws UsageError if the installation is too old.
-  KafkaServer(net::Site& site, const engines::Installation& installation);
+  KafkaServer(net::RunResources& resources, const engines::Installation& installation);
 
   // Starts it with the topic, of whose partitions so many records each are deleted already.
   void open(std::uint32_t partitions, Offset deleted);
@@ -38,7 +38,7 @@ class KafkaServer {
   template <typename Answer>
   Answer insist(const wire::Call<Answer>& call);
 
-  net::Site& site_;
+  net::RunResources& resources_;
   const engines::Installation& installation_;
   net::Address address_;
 };

@@ -43,7 +43,7 @@ const problem::Problem& problem() {
        .flaws = flaws(),
        .alternatives = alternatives(),
        .mark_operation = mark_operation,
-       .own_verbs = {delivery_verb(), retention_verb()}});
+       .custom_subcommands = {delivery_verb(), retention_verb()}});
   return whole;
 }
 

@@ -22,7 +22,7 @@ std::string grpc_program() {
   return own.substr(0, own.rfind('/')) + "/dsys-grpc";
 }
 
-void run_grpc_program(const problem::OwnValues& values, bool json,
+void run_grpc_program(const problem::CustomValues& values, bool json,
                       terminal::Terminal& /*terminal*/) {
   std::vector<std::string> words{grpc_program()};
   for (const auto& [name, given] : values) {
@@ -38,7 +38,7 @@ void run_grpc_program(const problem::OwnValues& values, bool json,
 
 }  // namespace
 
-problem::OwnVerb grpc_verb() {
+problem::CustomSubcommand grpc_verb() {
   return {
       .name = "grpc",
       .summary = "a charge over real gRPC, with a deadline and a retry policy",

@@ -5,6 +5,6 @@
 
 namespace dsys::service {
 
-problem::OwnVerb grpc_verb();
+problem::CustomSubcommand grpc_verb();
 
 }  // namespace dsys::service

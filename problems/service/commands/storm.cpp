@@ -16,13 +16,13 @@
 namespace dsys::service::storm {
 namespace {
 
+using problem::CustomValues;
 using problem::last_value;
-using problem::OwnValues;
 
 constexpr int tries_max = 5;           // gRPC's limit too; here it makes ten million calls
 constexpr Duration trigger_max = 30s;  // leaves time to see what follows
 
-bool is_given(const OwnValues& values, std::string_view name) {
+bool is_given(const CustomValues& values, std::string_view name) {
   return !problem::all_values(values, name).empty();
 }
 
@@ -53,13 +53,13 @@ int read_trigger(std::string_view word) {
                                in_quotes(word), trigger_max / 1s));
 }
 
-View read_view(const OwnValues& values) {
+View read_view(const CustomValues& values) {
   if (!is_given(values, "each")) return is_given(values, "rescue") ? View::rescue : View::opening;
   if (is_given(values, "rescue")) throw UsageError("--each and --rescue: give one of the two");
   return View::each;
 }
 
-Question read_question(const OwnValues& values) {
+Question read_question(const CustomValues& values) {
   if (is_given(values, "nodes")) {
     throw UsageError("--nodes: needs a --scenario; here --left says how many servers stay");
   }
@@ -82,7 +82,7 @@ Question read_question(const OwnValues& values) {
   return question;
 }
 
-void show(const OwnValues& values, bool json, terminal::Terminal& terminal) {
+void show(const CustomValues& values, bool json, terminal::Terminal& terminal) {
   const Question question = read_question(values);
   const bool csv = is_given(values, "csv");
   if (csv && json) throw UsageError("--csv and --json: give one of the two");
@@ -97,7 +97,7 @@ void show(const OwnValues& values, bool json, terminal::Terminal& terminal) {
 
 namespace dsys::service {
 
-problem::OwnVerb storm_demo() {
+problem::CustomSubcommand storm_demo() {
   return {.options = {{"--each", "", "one protection at a time"},
                       {"--rescue", "", "what an operator can do once the storm is there"},
                       {"--load", "PERCENT", "of what stock can serve, up to 95% (70%)"},

@@ -6,6 +6,6 @@
 
 namespace dsys::service {
 
-problem::OwnVerb storm_demo();
+problem::CustomSubcommand storm_demo();
 
 }  // namespace dsys::service

@@ -13,21 +13,22 @@
 namespace dsys::service {
 namespace {
 
-constexpr NodeId etcd_seat = node_id('r', 1);
+constexpr NodeId etcd_slot = node_id('r', 1);
 
-class RegistryVenue final : public engines::Venue {
+class RegistryVenue final : public engines::Deployment {
  public:
-  RegistryVenue(net::Site& site, const engines::Setting& setting, const Scenario& /*scenario*/)
-      : etcd_(site, setting, etcd_seat) {}
+  RegistryVenue(net::RunResources& resources, const engines::EngineSettings& settings,
+                const Scenario& /*scenario*/)
+      : etcd_(resources, settings, etcd_slot) {}
 
   NodeFactory configure(NodeId self, const Value& config, const Implementation& given) override {
-    if (self == etcd_seat)
+    if (self == etcd_slot)
       tenancy_.lease = static_cast<const ServiceConfig*>(config.address)->lease;
     return given.make(self, config);
   }
-  NodeFactory take(NodeId seat) override {
-    if (seat != etcd_seat) return nullptr;
-    return [this] { return std::make_unique<RegistrySeat>(etcd_, tenancy_); };
+  NodeFactory take(NodeId slot) override {
+    if (slot != etcd_slot) return nullptr;
+    return [this] { return std::make_unique<RegistryAdapter>(etcd_, tenancy_); };
   }
   std::string who() const override {
     return "The user c1 asks the caller n1, which finds the instances p1, p2, ... in the "
@@ -46,9 +47,10 @@ class RegistryVenue final : public engines::Venue {
   Tenancy tenancy_;
 };
 
-std::vector<engines::SetAside> not_played_on_etcd() {
-  engines::SetAside of_registries{.why = "it tests the registry that etcd replaces"};
-  engines::SetAside of_moments{.why = "it is made for exact moments, which only the simulator has"};
+std::vector<engines::Exclusion> not_played_on_etcd() {
+  engines::Exclusion of_registries{.why = "it tests the registry that etcd replaces"};
+  engines::Exclusion of_moments{.why =
+                                    "it is made for exact moments, which only the simulator has"};
   for (const Scenario& one : problem().scenarios) {
     const bool judges_registry = std::ranges::count(one.properties, "SV-S1") > 0;
     if (judges_registry) {
@@ -105,7 +107,7 @@ const engines::Engine& engine() {
       .not_played = not_played_on_etcd(),
       .flaws = real_flaws(),
       .fit = fit_to_etcd,
-      .make_venue = engines::venue_of<RegistryVenue>,
+      .make_deployment = engines::deployment_of<RegistryVenue>,
       .is_punctual = true};
   return on_etcd;
 }

@@ -19,12 +19,12 @@ constexpr Duration reconnect_pause = 100ms;
 constexpr std::size_t connections_max = 200;  // of each kind: what a program asks beyond is lost
 constexpr std::size_t shown_key_max = 40;
 
-void RegistrySeat::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
+void RegistryAdapter::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
   ServiceContext own(context);
   dispatch(*this, own, from, ServiceProtocol::Message(message));
 }
 
-void RegistrySeat::look(AnyContext& context) {
+void RegistryAdapter::look(AnyContext& context) {
   ServiceContext own(context);
   hear_answers(own);
   tell_changes(own);
@@ -35,13 +35,13 @@ void RegistrySeat::look(AnyContext& context) {
   changes_.reset();
 }
 
-void RegistrySeat::ask(std::string_view path, std::string_view json, Hear hear) {
+void RegistryAdapter::ask(std::string_view path, std::string_view json, Hear hear) {
   if (questions_.size() >= connections_max) return;
   questions_.push_back({etcd_.call(path, json), std::move(hear), net::real_now()});
 }
 
 // An answer may lead to the next question, which is added behind.
-void RegistrySeat::hear_answers(ServiceContext& context) {
+void RegistryAdapter::hear_answers(ServiceContext& context) {
   for (auto one = questions_.begin(); one != questions_.end();) {
     one->call->take([&](const JsonView& said) { one->hear(context, said); });
     const bool is_over = one->call->is_over() || net::real_now() - one->asked_at > question_timeout;
@@ -51,14 +51,14 @@ void RegistrySeat::hear_answers(ServiceContext& context) {
 
 // --- Instances come and go ---
 
-void RegistrySeat::handle(ServiceContext& context, NodeId from, const Registration& message) {
+void RegistryAdapter::handle(ServiceContext& context, NodeId from, const Registration& message) {
   Tenant& tenant = tenancy_.tenants.try_emplace(message.instance.id, Tenant{message}).first->second;
   if (tenant.has_left) return context.send(from, Registered{message.instance.id});
   tenant.lease == 0 ? grant(from, tenant) : renew(from, tenant);
 }
 
 // Of several that are asked for the first is used; the others expire without a key.
-void RegistrySeat::grant(NodeId from, Tenant& tenant) {
+void RegistryAdapter::grant(NodeId from, Tenant& tenant) {
   const std::int64_t lease = etcd_.next_lease();
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(tenancy_.lease).count();
   const std::string request = Json{
@@ -76,7 +76,7 @@ void RegistrySeat::grant(NodeId from, Tenant& tenant) {
   });
 }
 
-void RegistrySeat::put(NodeId from, Tenant& tenant) {
+void RegistryAdapter::put(NodeId from, Tenant& tenant) {
   const std::string request = put_request(etcd_.space(), tenant.registration, tenant.lease);
   ask("kv/put", request,
       [from, lease = tenant.lease, &tenant](auto& context, const JsonView& said) {
@@ -87,7 +87,7 @@ void RegistrySeat::put(NodeId from, Tenant& tenant) {
 }
 
 // A lease that is over cannot be renewed: the instance begins again with a new one.
-void RegistrySeat::renew(NodeId from, Tenant& tenant) {
+void RegistryAdapter::renew(NodeId from, Tenant& tenant) {
   const auto hear = [this, from, lease = tenant.lease, &tenant](auto& context,
                                                                 const JsonView& said) {
     if (!engines::error_in(said).empty() || tenant.lease != lease || tenant.has_left) return;
@@ -103,7 +103,7 @@ void RegistrySeat::renew(NodeId from, Tenant& tenant) {
 }
 
 // The lease is revoked, not the key deleted: so a put that is still under way fails.
-void RegistrySeat::handle(ServiceContext& context, NodeId from, const Deregistration& message) {
+void RegistryAdapter::handle(ServiceContext& context, NodeId from, const Deregistration& message) {
   Tenant& tenant = tenancy_.tenants[message.id];
   tenant.has_left = true;
   const Deregistered receipt{message.id};
@@ -114,13 +114,13 @@ void RegistrySeat::handle(ServiceContext& context, NodeId from, const Deregistra
   });
 }
 
-std::string RegistrySeat::lease_request(const Tenant& tenant) const {
+std::string RegistryAdapter::lease_request(const Tenant& tenant) const {
   return Json{{"ID", std::to_string(etcd_.space().lease(tenant.lease))}}.dump();
 }
 
 // --- Others look for them ---
 
-void RegistrySeat::handle(ServiceContext& /*context*/, NodeId from, const Lookup& message) {
+void RegistryAdapter::handle(ServiceContext& /*context*/, NodeId from, const Lookup& message) {
   const auto hear = [this, from, message](auto& context, const JsonView& said) {
     if (const auto answer = lookup_answer(etcd_.space(), message, said)) {
       context.send(from, *answer);
@@ -131,7 +131,7 @@ void RegistrySeat::handle(ServiceContext& /*context*/, NodeId from, const Lookup
 
 // The same once more leaves it open: etcd takes up to 100 ms to serve a watch that begins in the
 // past, and a caller may ask more often than that.
-void RegistrySeat::handle(ServiceContext& /*context*/, NodeId from, const Watch& message) {
+void RegistryAdapter::handle(ServiceContext& /*context*/, NodeId from, const Watch& message) {
   const auto open = watches_.find({from, message.service});
   if (open != watches_.end() && open->second.asked == message.revision) return;
   if (open == watches_.end() && watches_.size() >= connections_max) return;
@@ -140,7 +140,7 @@ void RegistrySeat::handle(ServiceContext& /*context*/, NodeId from, const Watch&
 }
 
 // Each is answered once; what follows is for the next one.
-void RegistrySeat::hear_watches(ServiceContext& context) {
+void RegistryAdapter::hear_watches(ServiceContext& context) {
   for (auto one = watches_.begin(); one != watches_.end();) {
     OpenWatch& open = one->second;
     std::optional<ServiceProtocol::Message> answer;
@@ -154,7 +154,7 @@ void RegistrySeat::hear_watches(ServiceContext& context) {
 
 // --- The story ---
 
-void RegistrySeat::tell_changes(ServiceContext& context) {
+void RegistryAdapter::tell_changes(ServiceContext& context) {
   if (changes_ == nullptr) {
     if (context.now() < watch_again_at_) return;
     watch_again_at_ = context.now() + reconnect_pause;
@@ -169,7 +169,7 @@ void RegistrySeat::tell_changes(ServiceContext& context) {
   if (is_compacted || changes_->is_over()) changes_.reset();
 }
 
-void RegistrySeat::tell_change(ServiceContext& context, const JsonView& event) {
+void RegistryAdapter::tell_change(ServiceContext& context, const JsonView& event) {
   const JsonView key_value = event.member("kv").value_or(event);
   tenancy_.told = static_cast<Revision>(engines::number_in(key_value, "mod_revision"));
   const std::string key = etcd_.space().key_in(key_value);

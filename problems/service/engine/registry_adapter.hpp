@@ -35,9 +35,9 @@ struct Tenancy {
   Revision told = 0;  // the story has all changes up to it
 };
 
-class RegistrySeat final : public engines::LiveNode {
+class RegistryAdapter final : public engines::LiveNode {
  public:
-  RegistrySeat(engines::Etcd& etcd, Tenancy& tenancy) : etcd_(etcd), tenancy_(tenancy) {}
+  RegistryAdapter(engines::Etcd& etcd, Tenancy& tenancy) : etcd_(etcd), tenancy_(tenancy) {}
 
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override;
   void look(AnyContext& context) override;

@@ -87,7 +87,7 @@ std::vector<engines::RealScenario> etcd_scenarios() {
           {like_a_day(on_call_scenario())}};
 }
 
-void fit_to_etcd(simulator::Scenario& scenario, const engines::Setting& /*setting*/) {
+void fit_to_etcd(simulator::Scenario& scenario, const engines::EngineSettings& /*settings*/) {
   if (scenario.name == "registry-away") {
     scenario.title = "the registry is away for 5 s, which is longer than a lease";
     scenario.length = 12s;

@@ -10,6 +10,6 @@ namespace dsys::service {
 std::vector<engines::RealScenario> etcd_scenarios();
 
 // Changes those of the simulator that would miss their point.
-void fit_to_etcd(simulator::Scenario& scenario, const engines::Setting& setting);
+void fit_to_etcd(simulator::Scenario& scenario, const engines::EngineSettings& settings);
 
 }  // namespace dsys::service

@@ -46,7 +46,7 @@ const problem::Problem& problem() {
        .make_metrics = make_metrics,
        .demo_is_a_run = true,
        .own_demo = storm_demo(),
-       .own_verbs = {grpc_verb()}});
+       .custom_subcommands = {grpc_verb()}});
   return whole;
 }
 

@@ -7,7 +7,8 @@
 
 namespace dsys::transactions {
 
-problem::OwnVerb compare_verb();  // the same transfers under the same faults, by each protocol
-problem::OwnVerb history_verb();  // what clients saw, for `dsys history check`
+problem::CustomSubcommand
+compare_verb();  // the same transfers under the same faults, by each protocol
+problem::CustomSubcommand history_verb();  // what clients saw, for `dsys history check`
 
 }  // namespace dsys::transactions

@@ -22,8 +22,8 @@
 namespace dsys::transactions {
 namespace {
 
+using problem::CustomValues;
 using problem::last_value;
-using problem::OwnValues;
 using terminal::Terminal;
 
 constexpr Duration message_delay = 1ms;
@@ -248,7 +248,7 @@ Transfer transfer_of(const std::string& word, unsigned participants) {
   return move(amount, from, to);
 }
 
-void compare(const OwnValues& values, bool json, Terminal& terminal) {
+void compare(const CustomValues& values, bool json, Terminal& terminal) {
   Question question{.seed = parse_integer("--seed", last_value(values, "seed", "1"), 0, UINT32_MAX),
                     .participants = static_cast<unsigned>(parse_integer(
                         "--participants", last_value(values, "participants", "3"), 2, 8))};
@@ -276,7 +276,7 @@ void compare(const OwnValues& values, bool json, Terminal& terminal) {
 
 }  // namespace
 
-problem::OwnVerb compare_verb() {
+problem::CustomSubcommand compare_verb() {
   return {.name = "compare",
           .summary = "the same transfers under the same faults, by each protocol",
           .options =

@@ -138,7 +138,8 @@ class Recorder final : public Observer {
   std::map<std::uint32_t, std::vector<Change>> changes_;
 };
 
-void write_history(const problem::OwnValues& values, bool /*json*/, terminal::Terminal& terminal) {
+void write_history(const problem::CustomValues& values, bool /*json*/,
+                   terminal::Terminal& terminal) {
   const std::string protocol = problem::last_value(values, "protocol", "2pc");
   (void)problem::alternative_named(problem(), protocol);
   const simulator::Scenario scenario{.id = "",
@@ -159,7 +160,7 @@ void write_history(const problem::OwnValues& values, bool /*json*/, terminal::Te
 
 }  // namespace
 
-problem::OwnVerb history_verb() {
+problem::CustomSubcommand history_verb() {
   return {.name = "history",
           .summary = "what clients saw, for `dsys history check --model rw-register`",
           .options =

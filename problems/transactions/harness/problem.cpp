@@ -36,7 +36,7 @@ const problem::Problem& problem() {
        .make_final_state = []() -> std::unique_ptr<properties::Summary> {
          return std::make_unique<TransferFate>();
        },
-       .own_verbs = {compare_verb(), history_verb()}});
+       .custom_subcommands = {compare_verb(), history_verb()}});
   return whole;
 }
 

@@ -8,7 +8,7 @@ namespace dsys::zklock {
 constexpr Call witness_call = 0;  // a client's is higher than that of its ConnectRequest
 constexpr std::size_t unanswered_max = 1000;  // a program that asks more loses its connection
 
-void ServerSeat::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
+void ServerAdapter::on_message(AnyContext& context, NodeId from, const SharedValue& message) {
   LockContext own(context);
   const LockProtocol::Message request(message);
   const Call call = call_of(request);
@@ -26,14 +26,14 @@ void ServerSeat::on_message(AnyContext& context, NodeId from, const SharedValue&
   line.stream->send(frame);
 }
 
-void ServerSeat::open(NodeId self, NodeId client, const ConnectRequest& request) {
+void ServerAdapter::open(NodeId self, NodeId client, const ConnectRequest& request) {
   Line line{servers_.connect(self), Wire(servers_.tenancy(), client), {client}, request.call};
   line.stream->send(line.wire.open(request));
   lines_.erase(client);
   lines_.emplace(client, std::move(line));
 }
 
-void ServerSeat::look(AnyContext& context) {
+void ServerAdapter::look(AnyContext& context) {
   LockContext own(context);
   servers_.look(own);
   for (auto& [client, line] : lines_) hear(line);
@@ -48,7 +48,7 @@ void ServerSeat::look(AnyContext& context) {
 }
 
 // The witness asks over the same connection: there it is shown no older state than the client was.
-void ServerSeat::hear(Line& line) {
+void ServerAdapter::hear(Line& line) {
   while (const auto exchange = line.wire.take(line.stream->received())) {
     if (exchange->answer.is<ConnectionClosed>()) return line.stream->close();
     for (const std::string& path : witness_.hear_answer(line.caller, *exchange)) {

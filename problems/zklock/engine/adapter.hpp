@@ -13,11 +13,11 @@
 
 namespace dsys::zklock {
 
-class ServerSeat final : public engines::LiveNode {
+class ServerAdapter final : public engines::LiveNode {
  public:
   // Both outlive a crash of the seat.
-  ServerSeat(Servers& servers, Witness& witness) : servers_(servers), witness_(witness) {}
-  ~ServerSeat() override { witness_.tell_last_again(); }
+  ServerAdapter(Servers& servers, Witness& witness) : servers_(servers), witness_(witness) {}
+  ~ServerAdapter() override { witness_.tell_last_again(); }
 
   void on_message(AnyContext& context, NodeId from, const SharedValue& message) override;
   void look(AnyContext& context) override;

@@ -15,20 +15,21 @@ namespace {
 
 constexpr unsigned ensemble_size = 3;
 
-class ZooKeeperVenue final : public engines::Venue {
+class ZooKeeperVenue final : public engines::Deployment {
  public:
-  ZooKeeperVenue(net::Site& site, const engines::Setting& setting, const Scenario& /*scenario*/)
-      : site_(site), setting_(setting) {}
+  ZooKeeperVenue(net::RunResources& resources, const engines::EngineSettings& settings,
+                 const Scenario& /*scenario*/)
+      : resources_(resources), settings_(settings) {}
 
   NodeFactory configure(NodeId self, const Value& config, const Implementation& given) override {
     if (is_server(self) && !servers_) {
-      servers_.emplace(site_, setting_, *static_cast<const LockConfig*>(config.address));
+      servers_.emplace(resources_, settings_, *static_cast<const LockConfig*>(config.address));
     }
     return given.make(self, config);
   }
-  NodeFactory take(NodeId seat) override {
-    if (!is_server(seat)) return nullptr;
-    return [this] { return std::make_unique<ServerSeat>(*servers_, witness_); };
+  NodeFactory take(NodeId slot) override {
+    if (!is_server(slot)) return nullptr;
+    return [this] { return std::make_unique<ServerAdapter>(*servers_, witness_); };
   }
   std::string who() const override {
     return "n1, n2, ... are clients; r1 is the resource, a counter that checks fencing tokens. " +
@@ -39,8 +40,8 @@ class ZooKeeperVenue final : public engines::Venue {
   void tidy_up() override { servers_->tidy_up(); }
 
  private:
-  net::Site& site_;
-  const engines::Setting& setting_;
+  net::RunResources& resources_;
+  const engines::EngineSettings& settings_;
   std::optional<Servers> servers_;
   Witness witness_;
 };
@@ -94,7 +95,7 @@ problem::Problem problem_for_any_size() {
 }
 
 // Real servers talk to each other past the world's network: one lags only if it is stopped.
-void fit_to_zookeeper(Scenario& scenario, const engines::Setting& /*setting*/) {
+void fit_to_zookeeper(Scenario& scenario, const engines::EngineSettings& /*settings*/) {
   constexpr Duration for_patient_judges = 6s;  // a run ends sooner when all is done
   scenario.length += for_patient_judges;
   if (scenario.name == "lost-create") {
@@ -149,7 +150,7 @@ const engines::Engine& engine() {
           {{{"short-lived"}, "it needs a server that looks for empty containers each second"}},
       .flaws = real_flaws(),
       .fit = fit_to_zookeeper,
-      .make_venue = engines::venue_of<ZooKeeperVenue>};
+      .make_deployment = engines::deployment_of<ZooKeeperVenue>};
   return on_zookeeper;
 }
 

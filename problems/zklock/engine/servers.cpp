@@ -33,8 +33,8 @@ forceSync=no
 // A connection before or after the run, which waits for each answer.
 class Visit {
  public:
-  Visit(net::Site& site, const net::Address& address, Tenancy& tenancy, NodeId client)
-      : site_(site), stream_(site.board(), address), wire_(tenancy, client) {}
+  Visit(net::RunResources& resources, const net::Address& address, Tenancy& tenancy, NodeId client)
+      : resources_(resources), stream_(resources.poller(), address), wire_(tenancy, client) {}
 
   bool enter(SessionId session = 0) {
     stream_.send(wire_.open({.session = session, .timeout = 2 * answer_timeout}));
@@ -58,12 +58,12 @@ class Visit {
       exchange = wire_.take(stream_.received());
       return exchange || !stream_.is_open();
     };
-    if (!site_.wait_until(is_over, answer_timeout)) stream_.close();
+    if (!resources_.wait_until(is_over, answer_timeout)) stream_.close();
     if (!exchange || !exchange->answer.is<Answer>()) return std::nullopt;
     return *exchange->answer.as<Answer>();
   }
 
-  net::Site& site_;
+  net::RunResources& resources_;
   net::Stream stream_;
   Wire wire_;
 };
@@ -102,55 +102,57 @@ bool remove_all(Visit& visit) {
 
 // --- Before the run ---
 
-Servers::Servers(net::Site& site, const engines::Setting& setting, const LockConfig& config)
-    : site_(site), setting_(setting), tenancy_{"/" + setting.prefix} {
-  for (const net::Address& one : setting.endpoints) members_.push_back({one});
-  if (!setting.is_own()) return;
-  site.need_room(server_megabytes * setting.members);
+Servers::Servers(net::RunResources& resources, const engines::EngineSettings& settings,
+                 const LockConfig& config)
+    : resources_(resources), settings_(settings), tenancy_{"/" + settings.prefix} {
+  for (const net::Address& one : settings.endpoints) members_.push_back({one});
+  if (!settings.is_own()) return;
+  resources.need_room(server_megabytes * settings.members);
   std::string peers;
-  for (unsigned id = 1; id <= setting.members; ++id) {
-    members_.push_back({site.take_address()});
-    if (setting.members == 1) break;
-    peers +=
-        fmt::format("server.{}={}:{}\n", id, site.take_address().text, site.take_address().port);
+  for (unsigned id = 1; id <= settings.members; ++id) {
+    members_.push_back({resources.take_address()});
+    if (settings.members == 1) break;
+    peers += fmt::format("server.{}={}:{}\n", id, resources.take_address().text,
+                         resources.take_address().port);
   }
-  for (unsigned i = 1; i <= setting.members; ++i) add_server(node_id('s', i), config, peers);
+  for (unsigned i = 1; i <= settings.members; ++i) add_server(node_id('s', i), config, peers);
 }
 
-void Servers::add_server(NodeId seat, const LockConfig& config, std::string_view peers) {
-  const TemporaryFolder& folder = site_.folder();
-  folder.write(fmt::format("{}/myid", seat),
-               std::to_string(setting_.members + 1 - node_number(seat)));
-  const std::string settings =
-      fmt::format("tickTime={}\ndataDir=./{}\nclientPort={}\n{}{}", config.tick / 1ms, seat,
-                  member_at(seat).address.port, fixed_settings, peers);
-  std::vector<std::string> words = setting_.installation.words;
+void Servers::add_server(NodeId slot, const LockConfig& config, std::string_view peers) {
+  const TemporaryFolder& folder = resources_.folder();
+  folder.write(fmt::format("{}/myid", slot),
+               std::to_string(settings_.members + 1 - node_number(slot)));
+  const std::string config_text =
+      fmt::format("tickTime={}\ndataDir=./{}\nclientPort={}\n{}{}", config.tick / 1ms, slot,
+                  member_at(slot).address.port, fixed_settings, peers);
+  std::vector<std::string> words = settings_.installation.words;
   words.insert(words.end(),
                {fmt::format("-Dznode.container.checkIntervalMs={}", config.container_check / 1ms),
                 "org.apache.zookeeper.server.quorum.QuorumPeerMain",
-                folder.write(fmt::format("{}/settings", seat), settings)});
-  site_.add_server(seat, words);
+                folder.write(fmt::format("{}/settings", slot), config_text)});
+  resources_.add_server(slot, words);
 }
 
 // Scripts take s1 for the first leader. It has the highest id, so it wins an election in which it
 // takes part; and without it there is no majority, since s3 starts later.
 void Servers::start() {
   if (members_.size() > 1) {
-    site_.servers().at(node_id('s', 2)).start();
+    resources_.servers().at(node_id('s', 2)).start();
     leader_ = node_id('s', 1);
   }
-  for (auto& [seat, server] : site_.servers()) {
+  for (auto& [slot, server] : resources_.servers()) {
     server.start();
-    Member& member = member_at(seat);
-    site_.wait_until_ready(
+    Member& member = member_at(slot);
+    resources_.wait_until_ready(
         [&] { return probe(member).value_or("").find("Mode: ") != std::string::npos; });
   }
 }
 
 void Servers::open() {
-  if (setting_.is_own()) {
+  if (settings_.is_own()) {
     start();
-    for (const Member& one : members_) site_.wait_until_ready([&] { return move_in(one.address); });
+    for (const Member& one : members_)
+      resources_.wait_until_ready([&] { return move_in(one.address); });
     return;
   }
   try {
@@ -171,24 +173,24 @@ void Servers::open() {
 
 // Makes what the task takes for granted.
 bool Servers::move_in(const net::Address& address) {
-  Visit visit(site_, address, tenancy_, caretaker);
+  Visit visit(resources_, address, tenancy_, caretaker);
   if (!visit.enter()) return false;
   for (const char* const path : {"/", "/locks"})
     visit.ask<CreateResponse>(CreateRequest{.path = path});
-  if (setting_.is_own()) warm_up(visit);
+  if (settings_.is_own()) warm_up(visit);
   const auto listed = visit.ask<GetChildrenResponse>(GetChildrenRequest{.path = "/locks"});
   visit.leave();
   return listed && listed->error == Error::none;
 }
 
 std::string Servers::who() const {
-  if (!setting_.is_own()) {
+  if (!settings_.is_own()) {
     return fmt::format(
         "s1, s2 and s3 are ways to your ZooKeeper: their crash only ends connections. All znodes "
         "lie below {} and are removed afterwards.",
         tenancy_.root);
   }
-  const std::string& version = setting_.installation.version;
+  const std::string& version = settings_.installation.version;
   const std::string& first = members_[0].address.text;
   if (members_.size() > 1)
     return fmt::format("s1 to s3 are ZooKeeper {} (s1 at {}).", version, first);
@@ -197,12 +199,12 @@ std::string Servers::who() const {
 
 // --- During it ---
 
-std::unique_ptr<net::Stream> Servers::connect(NodeId seat) {
-  return std::make_unique<net::Stream>(site_.board(), member_at(seat).address);
+std::unique_ptr<net::Stream> Servers::connect(NodeId slot) {
+  return std::make_unique<net::Stream>(resources_.poller(), member_at(slot).address);
 }
 
 void Servers::look(LockContext& context) {
-  if (!setting_.is_own()) {
+  if (!settings_.is_own()) {
     for (Member& one : members_) probe(one);
     const auto is_there = [](const Member& one) { return one.silences < silences_max; };
     if (std::any_of(members_.begin(), members_.end(), is_there)) return;
@@ -220,7 +222,7 @@ void Servers::look(LockContext& context) {
 std::optional<std::string> Servers::probe(Member& member) {
   const Duration waited = net::real_now() - member.probed_at;
   if (member.probe == nullptr && waited >= probe_interval) {
-    member.probe = std::make_unique<net::Stream>(site_.board(), member.address);
+    member.probe = std::make_unique<net::Stream>(resources_.poller(), member.address);
     member.probe->send("srvr");
     member.probed_at = net::real_now();
   } else if (member.probe != nullptr && (!member.probe->is_open() || waited > probe_timeout)) {
@@ -245,12 +247,12 @@ void Servers::tidy_up() {
 // Sessions first: a creation that is still under way fails without its session.
 bool Servers::move_out(const net::Address& address) {
   const std::vector<Tenancy::Ticket> tickets = tenancy_.tickets;
-  Visit visit(site_, address, tenancy_, caretaker);
+  Visit visit(resources_, address, tenancy_, caretaker);
   if (!visit.enter()) return false;
   for (const Tenancy::Ticket& ticket : tickets) {
     if (ticket.password.empty()) continue;  // a stranger's, seen as the owner of a znode
     if (!visit.ask<PingResponse>(PingRequest{})) return false;
-    Visit last(site_, address, tenancy_, ticket.client);
+    Visit last(resources_, address, tenancy_, ticket.client);
     if (last.enter(tenancy_.session_of(ticket.id))) last.leave();
   }
   const bool is_clean = remove_all(visit);

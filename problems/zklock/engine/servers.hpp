@@ -18,16 +18,17 @@ namespace dsys::zklock {
 class Servers {
  public:
   // Adds those of our own to the site.
-  Servers(net::Site& site, const engines::Setting& setting, const LockConfig& config);
+  Servers(net::RunResources& resources, const engines::EngineSettings& settings,
+          const LockConfig& config);
 
-  // As those of an engines::Venue.
+  // As those of an engines::Deployment.
   std::string who() const;
   void open();
   std::optional<NodeId> leader() const { return leader_; }
   void tidy_up();
 
   Tenancy& tenancy() { return tenancy_; }
-  std::unique_ptr<net::Stream> connect(NodeId seat);
+  std::unique_ptr<net::Stream> connect(NodeId slot);
 
   // Notes it if this seat's server has become the leader. Throws ExternalError if the user's
   // servers have all gone.
@@ -41,15 +42,15 @@ class Servers {
     unsigned silences = 0;  // probes in a row without an answer
   };
 
-  Member& member_at(NodeId seat) { return members_[(node_number(seat) - 1) % members_.size()]; }
-  void add_server(NodeId seat, const LockConfig& config, std::string_view peers);
+  Member& member_at(NodeId slot) { return members_[(node_number(slot) - 1) % members_.size()]; }
+  void add_server(NodeId slot, const LockConfig& config, std::string_view peers);
   void start();
   std::optional<std::string> probe(Member& member);
   bool move_in(const net::Address& address);
   bool move_out(const net::Address& address);
 
-  net::Site& site_;
-  const engines::Setting& setting_;
+  net::RunResources& resources_;
+  const engines::EngineSettings& settings_;
   Tenancy tenancy_;
   std::vector<Member> members_;
   std::optional<NodeId> leader_;

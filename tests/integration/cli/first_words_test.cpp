@@ -92,7 +92,8 @@ TEST_CASE("first words: the list names aliases and own verbs, a problem's help i
     if (!one.alias.empty()) CHECK(has(list, fmt::format("{},{}", one.name, one.alias)));
     if (one.problem == nullptr) continue;
     std::vector<std::string_view> verbs;
-    for (const problem::OwnVerb& verb : one.problem().own_verbs) verbs.push_back(verb.name);
+    for (const problem::CustomSubcommand& verb : one.problem().custom_subcommands)
+      verbs.push_back(verb.name);
     CHECK(has(list, fmt::format("{}{}", one.name, fmt::join(verbs, "|"))));
   }
   CHECK(has(run_dsys("lb --help").out, "--slow NxTIMES"));

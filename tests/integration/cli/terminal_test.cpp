@@ -72,7 +72,7 @@ TEST_CASE("screen: every help fits 80 columns") {
           "help faults", "help scenarios", "help cast"}) {
       helps.push_back(fmt::format("{} {}", one.name, words));
     }
-    for (const problem::OwnVerb& verb : one.problem().own_verbs) {
+    for (const problem::CustomSubcommand& verb : one.problem().custom_subcommands) {
       helps.push_back(fmt::format("{} {} --help", one.name, verb.name));
     }
   }

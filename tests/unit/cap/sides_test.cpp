@@ -18,7 +18,7 @@
 namespace dsys::cap {
 namespace {
 
-Json shown(const problem::OwnValues& values) {
+Json shown(const problem::CustomValues& values) {
   const std::string path =
       (std::filesystem::temp_directory_path() / fmt::format("dsys-sides-{}", ::getpid())).string();
   terminal::Terminal terminal("--out", path);

@@ -19,12 +19,12 @@ namespace {
 
 struct LoopbackServer {
   HttpServer server = HttpServer::listen(0, "X-Extra: yes\r\n").value();
-  Switchboard board;
+  Poller poller;
   std::vector<HttpRequest> requests;
   std::string response_body = "hello";
 
   void step() {
-    board.exchange(1ms);
+    poller.exchange(1ms);
     const auto handler = [this](const HttpRequest& request) {
       requests.push_back(request);
       return HttpResponse{.content_type = "text/html", .body = response_body};
@@ -40,7 +40,7 @@ struct LoopbackServer {
   }
 
   std::string ask(std::string_view request) {
-    Stream client(board, server.address());
+    Stream client(poller, server.address());
     client.send(request);
     return response_of(client);
   }
@@ -63,7 +63,7 @@ TEST_CASE("the HTTP server parses a request, responds, and closes the connection
 
 TEST_CASE("the HTTP server calls its handler only once the whole body has arrived") {
   LoopbackServer test;
-  Stream client(test.board, test.server.address());
+  Stream client(test.poller, test.server.address());
   for (const char byte : std::string_view("POST / HTTP/1.1\r\nContent-Length: 3\r\n\r\nAb")) {
     client.send({&byte, 1});
     test.step();
@@ -95,7 +95,7 @@ TEST_CASE("the HTTP server drops the oldest of too many silent connections") {
   LoopbackServer test;
   std::list<Stream> silent;
   for (int i = 0; i < 65; ++i) {
-    silent.emplace_back(test.board, test.server.address());
+    silent.emplace_back(test.poller, test.server.address());
     test.step();
   }
   CHECK(test.response_of(silent.front()).empty());
@@ -107,7 +107,7 @@ TEST_CASE("an HTTP client that does not read delays no other, and flush complete
   constexpr std::size_t size = 12'000'000;
   LoopbackServer test;
   test.response_body.assign(size, 'x');
-  Switchboard idle_board;
+  Poller idle_board;
   Stream slow(idle_board, test.server.address());
   slow.send("GET / HTTP/1.1\r\n\r\n");
   while (!slow.has_sent_all() && slow.is_open()) idle_board.exchange(1ms);

@@ -42,14 +42,14 @@ TEST_CASE("what is no HTTP is not waited for") {
 }
 
 TEST_CASE("a large page of metrics is served while another visitor says nothing") {
-  Site site("a test");
+  RunResources resources("a test");
   engines::MetricsEndpoint server(0);
-  const Stream silent(site.board(), server.address());
-  Stream visitor(site.board(), server.address());
+  const Stream silent(resources.poller(), server.address());
+  Stream visitor(resources.poller(), server.address());
   visitor.send("GET /metrics HTTP/1.1\r\n\r\n");
   constexpr std::size_t size = 8'000'000;
   HttpAnswer answer;
-  site.wait_until_ready([&] {
+  resources.wait_until_ready([&] {
     server.serve([] { return std::string(size, 'x'); });
     answer.take(visitor.received());
     return answer.is_whole;
@@ -82,11 +82,11 @@ TEST_CASE("a frame is taken when it is whole, and a number only if it is there")
 TEST_CASE("a site says when its folder has too little room, and takes the folder with it") {
   std::string path;
   {
-    Site site("a test");
-    path = site.folder().path();
-    site.folder().write("a/b", "text");
-    CHECK(site.run_tool({"/bin/cat", "a/b"}) == "text");
-    CHECK_THROWS_AS(site.need_room(UINTMAX_MAX), ExternalError);
+    RunResources resources("a test");
+    path = resources.folder().path();
+    resources.folder().write("a/b", "text");
+    CHECK(resources.run_tool({"/bin/cat", "a/b"}) == "text");
+    CHECK_THROWS_AS(resources.need_room(UINTMAX_MAX), ExternalError);
   }
   CHECK_FALSE(std::filesystem::exists(path));
 }

@@ -43,7 +43,7 @@ struct ScratchFile {
   }
 };
 
-void check_refused(const problem::OwnValues& values, const std::string& part) {
+void check_refused(const problem::CustomValues& values, const std::string& part) {
   std::string complaint;
   try {
     (void)read_exhibit(values);
@@ -56,7 +56,7 @@ void check_refused(const problem::OwnValues& values, const std::string& part) {
   CHECK(complaint.find('\n') == std::string::npos);
 }
 
-std::string shown(const problem::OwnValues& values, bool json) {
+std::string shown(const problem::CustomValues& values, bool json) {
   const ScratchFile file("");
   const Exhibit exhibit = read_exhibit(values);
   terminal::Terminal terminal("--out", file.path);
@@ -69,7 +69,7 @@ std::string shown(const problem::OwnValues& values, bool json) {
 
 TEST_CASE("the keys of a file are counted on each node with every algorithm, the hottest first") {
   const ScratchFile file("\uFEFFcart:17\nhot\nhot\ncart:17\r\nhot\nonce\n");
-  const problem::OwnValues values{{"keys", {file.path}}, {"nodes", {"3"}}};
+  const problem::CustomValues values{{"keys", {file.path}}, {"nodes", {"3"}}};
   const auto json = Json::parse(shown(values, true));
   CHECK(json["keys"] == 6);
   CHECK(json["hottest"][0]["key"] == "hot");
@@ -184,7 +184,7 @@ TEST_CASE("a table that is cut still has the fullest and the emptiest node") {
   std::string keys;
   for (int i = 0; i < 5000; ++i) keys += std::to_string(i) + "\n";
   const ScratchFile file(keys);
-  const problem::OwnValues values{
+  const problem::CustomValues values{
       {"keys", {file.path}}, {"nodes", {"32"}}, {"weight", {"server17=3"}}};
   const std::string text = shown(values, false);
   CHECK(text.find("weight 3") != std::string::npos);
@@ -217,9 +217,9 @@ TEST_CASE("every algorithm and every odd number of nodes has a picture") {
     for (const char* nodes : {"1", "2", "15", "60"}) {
       CAPTURE(std::string(name_of(algorithm)));
       CAPTURE(std::string(nodes));
-      const problem::OwnValues values{{"algorithm", {std::string(name_of(algorithm))}},
-                                      {"nodes", {nodes}},
-                                      {"virtual-nodes", {"2"}}};
+      const problem::CustomValues values{{"algorithm", {std::string(name_of(algorithm))}},
+                                         {"nodes", {nodes}},
+                                         {"virtual-nodes", {"2"}}};
       CHECK(shown(values, false).find("What a change moves") != std::string::npos);
       CHECK(Json::try_parse(shown(values, true)).has_value());
     }

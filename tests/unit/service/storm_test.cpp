@@ -24,7 +24,7 @@ namespace {
 
 // Options are written as "each load=5%".
 std::vector<std::string> lines_shown(const std::string& options) {
-  problem::OwnValues values;
+  problem::CustomValues values;
   std::istringstream words(options);
   for (std::string word; words >> word;) {
     values[word.substr(0, word.find('='))] = {word.substr(word.find('=') + 1)};

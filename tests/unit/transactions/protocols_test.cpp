@@ -21,7 +21,7 @@
 namespace dsys::transactions {
 namespace {
 
-Json compared(const problem::OwnValues& values) {
+Json compared(const problem::CustomValues& values) {
   const std::string path =
       (std::filesystem::temp_directory_path() / fmt::format("dsys-compare-{}", ::getpid()))
           .string();

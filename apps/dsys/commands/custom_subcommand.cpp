@@ -1,4 +1,4 @@
-#include "apps/dsys/commands/own_verb.hpp"
+#include "apps/dsys/commands/custom_subcommand.hpp"
 
 #include "apps/dsys/commands/commands.hpp"
 #include "common/core/exit_status.hpp"
@@ -12,8 +12,8 @@
 
 namespace dsys::cli {
 
-void OwnOptions::add_to(OptionParser& parser, const problem::OwnVerb& verb) {
-  for (const problem::OwnOption& option : verb.options) {
+void CustomOptions::add_to(OptionParser& parser, const problem::CustomSubcommand& subcommand) {
+  for (const problem::CustomOption& option : subcommand.options) {
     const bool is_positional = !option.flag.starts_with("--");
     const std::string name(option.flag.substr(is_positional ? 0 : 2));
     if (option.value.empty()) {
@@ -25,34 +25,34 @@ void OwnOptions::add_to(OptionParser& parser, const problem::OwnVerb& verb) {
   }
 }
 
-problem::OwnValues OwnOptions::values() const {
-  problem::OwnValues values = values_;
+problem::CustomValues CustomOptions::values() const {
+  problem::CustomValues values = values_;
   for (const auto& [name, is_set] : flags_) {
     if (is_set) values[name] = {"yes"};
   }
   return values;
 }
 
-void show_own(const problem::Problem& problem, const problem::OwnVerb& verb,
-              const problem::OwnValues& values, bool json, terminal::Terminal& terminal) {
-  verb.show(values, json, terminal);
+void show_own(const problem::Problem& problem, const problem::CustomSubcommand& subcommand,
+              const problem::CustomValues& values, bool json, terminal::Terminal& terminal) {
+  subcommand.show(values, json, terminal);
   if (json) return;
   study::note_progress(problem.name, [&](study::ProblemProgress& progress) {
-    progress.scenarios_seen.insert(fmt::format("{}:{}", problem.name, verb.name));
+    progress.scenarios_seen.insert(fmt::format("{}:{}", problem.name, subcommand.name));
   });
 }
 
-int own_verb_command(const problem::Problem& problem, const problem::OwnVerb& verb,
-                     const Words& words) {
-  OptionParser parser(std::string(verb.summary));
-  OwnOptions options;
+int run_custom_subcommand(const problem::Problem& problem,
+                          const problem::CustomSubcommand& subcommand, const Args& args) {
+  OptionParser parser(std::string(subcommand.summary));
+  CustomOptions options;
   bool json = false;
-  options.add_to(parser, verb);
+  options.add_to(parser, subcommand);
   parser.add_flag("--json", json, "one JSON document");
-  parser.parse(fmt::format("dsys {} {}", problem.name, verb.name), words);
+  parser.parse(fmt::format("dsys {} {}", problem.name, subcommand.name), args);
   terminal::Terminal terminal;
   const terminal::Paging paging(terminal, !json);
-  show_own(problem, verb, options.values(), json, terminal);
+  show_own(problem, subcommand, options.values(), json, terminal);
   return finished(terminal, exit_fine);
 }
 

@@ -11,12 +11,12 @@
 
 namespace dsys::cli {
 
-class LiveVerbs {
+class EngineSubcommands {
  public:
-  LiveVerbs() = default;
-  LiveVerbs(const LiveVerbs&) = delete;
-  LiveVerbs& operator=(const LiveVerbs&) = delete;
-  virtual ~LiveVerbs() = default;
+  EngineSubcommands() = default;
+  EngineSubcommands(const EngineSubcommands&) = delete;
+  EngineSubcommands& operator=(const EngineSubcommands&) = delete;
+  virtual ~EngineSubcommands() = default;
 
   virtual bool has_scenario(std::string_view word) const = 0;  // also one that needs the system
   virtual int demo(const engines::EngineOptions& on, DemoOptions options,

@@ -12,20 +12,20 @@
 namespace dsys::cli {
 
 // Adds the options that a problem declares to a parser, and collects their values.
-class OwnOptions {
+class CustomOptions {
  public:
-  void add_to(OptionParser& parser, const problem::OwnVerb& verb);
+  void add_to(OptionParser& parser, const problem::CustomSubcommand& subcommand);
 
   // After parsing. A flag that was given has the value "yes".
-  problem::OwnValues values() const;
+  problem::CustomValues values() const;
 
  private:
-  problem::OwnValues values_;
+  problem::CustomValues values_;
   std::map<std::string, bool> flags_;
 };
 
 // Runs it and, unless the output is JSON, records it in the learner's progress as a demo.
-void show_own(const problem::Problem& problem, const problem::OwnVerb& verb,
-              const problem::OwnValues& values, bool json, terminal::Terminal& terminal);
+void show_own(const problem::Problem& problem, const problem::CustomSubcommand& subcommand,
+              const problem::CustomValues& values, bool json, terminal::Terminal& terminal);
 
 }  // namespace dsys::cli
