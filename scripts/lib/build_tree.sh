@@ -31,11 +31,14 @@ configure() {
   (cd "$root" && cmake --preset default "${defaults[@]}" "${@:2}" >/dev/null)
 }
 
+# Ninja's default of two more jobs than cores only costs memory here.
+build_targets() { cmake --build "$build" --parallel "$(getconf _NPROCESSORS_ONLN)" --target "$@"; }
+
 # build_program "NAME..." [TARGET...]: builds the configured program, and the other targets with it.
 build_program() {
   local targets=(dsys "${@:2}")
   ! has_grpc "$1" || targets+=(dsys-grpc)
-  cmake --build "$build" --target "${targets[@]}"
+  build_targets "${targets[@]}"
   touch "$build/dsys"
   echo "$1" >"$inside"
 }

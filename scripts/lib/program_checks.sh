@@ -58,7 +58,7 @@ step_solutions() {
 
 step_flaws() {
   need_program
-  cmake --build "$build" --target "${problems[@]/%/_flaws}"
+  build_targets "${problems[@]/%/_flaws}"
   run_for_problems flaws
 }
 

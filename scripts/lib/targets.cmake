@@ -3,9 +3,9 @@
 # - There are two optimization levels. A HOT target has loops that users wait for, and is always
 #   compiled at -O2. With DSYS_QUICK_BUILD, every other target is compiled at -Og.
 # - Each level has one precompiled header, because g++ cannot mix levels safely.
-# - The sources of a target are compiled as one translation unit per subfolder (a unity build), so
-#   file-local names must be unique within a folder. `scripts/check all standalone` compiles each
-#   file by itself.
+# - Files are compiled in large translation units (a unity build): one per folder, unless dsys_unit
+#   combines them. So file-local names must be unique within a unit and namespace. No unit may take
+#   more than 5% of the build. `scripts/check all standalone` compiles each file by itself.
 
 set(dsys_standard_headers
   <algorithm> <array> <charconv> <chrono> <cstdint> <deque> <functional> <map> <memory> <mutex>
@@ -19,7 +19,7 @@ function(dsys_precompiled_header level)
   target_precompile_headers(dsys_pch_${level} PRIVATE ${dsys_standard_headers} ${ARGN})
 endfunction()
 dsys_precompiled_header(HOT)
-dsys_precompiled_header(COLD <filesystem> <fstream> <sstream>
+dsys_precompiled_header(COLD <filesystem>
   ${PROJECT_SOURCE_DIR}/common/core/dispatch.hpp
   ${PROJECT_SOURCE_DIR}/common/problem/problem.hpp
   ${PROJECT_SOURCE_DIR}/common/terminal/terminal.hpp)
@@ -52,18 +52,51 @@ function(dsys_sources variable)
   set(${variable} ${sources} PARENT_SCOPE)
 endfunction()
 
+# dsys_unit(NAME HOT|COLD PATTERN...): compiles the matching files as one translation unit, except those
+# that an earlier unit has. Call it before dsys_library.
+function(dsys_unit name level)
+  add_library(dsys_unit_${name} STATIC)
+  set_target_properties(dsys_unit_${name} PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)
+  dsys_sources(sources ${ARGN})
+  foreach(source IN LISTS sources)
+    get_source_file_property(unit ${source} DSYS_UNIT)
+    if(NOT unit)
+      set_source_files_properties(${source} PROPERTIES DSYS_UNIT dsys_unit_${name} UNITY_GROUP ${name})
+      target_sources(dsys_unit_${name} PRIVATE ${source})
+    endif()
+  endforeach()
+  dsys_compile(dsys_unit_${name} ${level})
+endfunction()
+
 # dsys_library(NAME [HOT] [SOURCES pattern...] [USES name...] [EXTERNAL target...])
-# Defines the static library dsys_NAME. By default its sources are the .cpp files in the folder NAME.
-# It may include the headers of the libraries that it USES, directly or not.
+# Defines the library dsys_NAME. By default its sources are the .cpp files in the folder NAME. It may
+# include the headers of the libraries that it USES, directly or not.
 function(dsys_library name)
   cmake_parse_arguments(LIBRARY "HOT" "" "SOURCES;USES;EXTERNAL" ${ARGN})
   if(NOT LIBRARY_SOURCES)
     set(LIBRARY_SOURCES ${name}/*.cpp)
   endif()
-  dsys_sources(sources ${LIBRARY_SOURCES})
-  add_library(dsys_${name} STATIC ${sources})
   list(TRANSFORM LIBRARY_USES PREPEND dsys_)
-  target_link_libraries(dsys_${name} PUBLIC ${LIBRARY_USES} PRIVATE ${LIBRARY_EXTERNAL})
+  dsys_sources(sources ${LIBRARY_SOURCES})
+  foreach(source IN LISTS sources)
+    get_source_file_property(unit ${source} DSYS_UNIT)
+    if(unit)
+      list(APPEND units ${unit})
+    else()
+      list(APPEND own_sources ${source})
+    endif()
+  endforeach()
+  list(REMOVE_DUPLICATES units)
+  foreach(unit IN LISTS units)
+    target_link_libraries(${unit} PRIVATE dsys_${name} ${LIBRARY_EXTERNAL})
+  endforeach()
+  if(NOT own_sources)
+    add_library(dsys_${name} INTERFACE)
+    target_link_libraries(dsys_${name} INTERFACE ${units} ${LIBRARY_USES})
+    return()
+  endif()
+  add_library(dsys_${name} STATIC ${own_sources})
+  target_link_libraries(dsys_${name} PUBLIC ${units} ${LIBRARY_USES} PRIVATE ${LIBRARY_EXTERNAL})
   if(LIBRARY_HOT)
     dsys_compile(dsys_${name} HOT)
   else()

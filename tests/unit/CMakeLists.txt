@@ -6,7 +6,7 @@ endforeach()
 dsys_tests(formats SOURCES formats/*.cpp USES table)
 dsys_tests(fault_injection SOURCES fault_injection/*.cpp USES properties)
 dsys_tests(node_protocol SOURCES node_protocol/*.cpp USES raft grading)
-dsys_tests(starter_kits SOURCES starter_kits/*.cpp USES starter_kits)
+dsys_tests(starter_kits SOURCES starter_kits/*.cpp USES kit_generator)
 dsys_tests(grading SOURCES grading/*.cpp USES grading)
 dsys_tests(engines SOURCES engines/*.cpp
            USES lock_engine queue_engine cache_engine service_engine zklock_engine)

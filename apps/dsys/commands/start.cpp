@@ -4,7 +4,7 @@
 #include "apps/dsys/option_parser.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/problem/problem.hpp"
-#include "common/starter_kits/kit_writer.hpp"
+#include "common/starter_kits/generator/kit_writer.hpp"
 #include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>

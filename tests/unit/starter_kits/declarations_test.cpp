@@ -1,8 +1,8 @@
 // The declarations of a starter kit: the templates of the languages, and how one is filled in.
-#include "common/starter_kits/declarations.hpp"
+#include "common/starter_kits/generator/declarations.hpp"
 #include "common/core/embedded.hpp"
 #include "common/formats/json.hpp"
-#include "common/starter_kits/template.hpp"
+#include "common/starter_kits/generator/template.hpp"
 
 #include <doctest/doctest.h>
 

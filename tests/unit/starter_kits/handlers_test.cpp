@@ -1,5 +1,5 @@
 // What the author of a problem is told about a mistake in its handlers.txt.
-#include "common/starter_kits/handlers.hpp"
+#include "common/starter_kits/generator/handlers.hpp"
 #include "common/core/error.hpp"
 
 #include <doctest/doctest.h>

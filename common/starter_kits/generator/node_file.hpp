@@ -23,8 +23,8 @@
 #pragma once
 
 #include "common/problem/problem.hpp"
-#include "common/starter_kits/handlers.hpp"
-#include "common/starter_kits/language.hpp"
+#include "common/starter_kits/generator/handlers.hpp"
+#include "common/starter_kits/generator/language.hpp"
 
 #include <string>
 

@@ -16,7 +16,7 @@
 #pragma once
 
 #include "common/problem/problem.hpp"
-#include "common/starter_kits/language.hpp"
+#include "common/starter_kits/generator/language.hpp"
 
 #include <string_view>
 

@@ -1,4 +1,4 @@
-#include "common/starter_kits/template.hpp"
+#include "common/starter_kits/generator/template.hpp"
 
 #include "common/core/assert.hpp"
 #include "common/formats/json.hpp"

@@ -1,9 +1,9 @@
-#include "common/starter_kits/language.hpp"
+#include "common/starter_kits/generator/language.hpp"
 
 #include "common/core/assert.hpp"
 #include "common/core/time.hpp"
 #include "common/formats/json.hpp"
-#include "common/starter_kits/template.hpp"
+#include "common/starter_kits/generator/template.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,7 +1,7 @@
-#include "common/starter_kits/node_file.hpp"
+#include "common/starter_kits/generator/node_file.hpp"
 
 #include "common/formats/json.hpp"
-#include "common/starter_kits/template.hpp"
+#include "common/starter_kits/generator/template.hpp"
 
 #include <cctype>
 #include <cstddef>

@@ -1,11 +1,11 @@
-#include "common/starter_kits/kit_writer.hpp"
+#include "common/starter_kits/generator/kit_writer.hpp"
 
 #include "common/core/error.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/problem/rubric.hpp"
-#include "common/starter_kits/declarations.hpp"
-#include "common/starter_kits/handlers.hpp"
-#include "common/starter_kits/node_file.hpp"
+#include "common/starter_kits/generator/declarations.hpp"
+#include "common/starter_kits/generator/handlers.hpp"
+#include "common/starter_kits/generator/node_file.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,9 +1,9 @@
-#include "common/starter_kits/declarations.hpp"
+#include "common/starter_kits/generator/declarations.hpp"
 
 #include "common/core/assert.hpp"
 #include "common/core/time.hpp"
 #include "common/formats/json.hpp"
-#include "common/starter_kits/template.hpp"
+#include "common/starter_kits/generator/template.hpp"
 
 #include <algorithm>
 #include <array>

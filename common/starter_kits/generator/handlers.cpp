@@ -1,4 +1,4 @@
-#include "common/starter_kits/handlers.hpp"
+#include "common/starter_kits/generator/handlers.hpp"
 
 #include "common/core/error.hpp"
 
