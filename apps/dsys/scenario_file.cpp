@@ -1,6 +1,7 @@
 #include "apps/dsys/scenario_file.hpp"
 
 #include "common/core/error.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/text.hpp"
 #include "common/formats/statements.hpp"
 #include "common/narration/watch.hpp"
@@ -17,7 +18,6 @@
 #include <cstdint>
 #include <filesystem>
 #include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -246,7 +246,7 @@ void print_remarks(const problem::Problem& problem, const simulator::Scenario& s
 problem::Problem with_own_stage(problem::Problem problem, const std::vector<std::string>& words) {
   for (const std::string& word : words) problem = with_scenario_file(std::move(problem), word);
   problem::Stage stage{.title = "runs that were added to the grade"};
-  std::set<const simulator::Scenario*> taken;
+  Set<const simulator::Scenario*> taken;
   for (const std::string& word : words) {
     for (const simulator::Scenario* const one : scenarios_named(problem, word)) {
       if (one->file.empty()) {

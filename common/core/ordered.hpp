@@ -1,6 +1,7 @@
 // Map and Set: replacements for std::map and std::set that are cheap to compile. The property
-// checkers use hundreds of distinct container types, and each std::map type instantiates its own
-// red-black tree. These containers share one type-erased AVL tree (ordered_tree.hpp).
+// checkers and the reports use hundreds of distinct container types, and each std::map type
+// instantiates its own red-black tree. These containers share one type-erased AVL tree
+// (ordered_tree.hpp).
 //
 // They follow the standard containers: keys are ordered by `<`, operations take logarithmic time,
 // and an iterator or reference stays valid until its element is erased. The differences are:

@@ -1,10 +1,10 @@
 #include "common/fault_injection/fault_pairs.hpp"
 
+#include "common/core/ordered.hpp"
+
 #include <algorithm>
 #include <bit>
 #include <cstdint>
-#include <map>
-#include <set>
 #include <string_view>
 #include <tuple>
 
@@ -34,7 +34,7 @@ class PairChooser {
   // first.
   void offer(const SingleFaultRun& run) {
     const InjectionPoint& struck = run.first->point;
-    std::map<Happening, const InjectionPoint*> nearest;
+    Map<Happening, const InjectionPoint*> nearest;
     for (const InjectionPoint& point : run.injection_points) {
       if (point.event <= struck.event) continue;
       const InjectionPoint*& best = nearest[happening_at(point)];
@@ -88,10 +88,10 @@ class PairChooser {
 
   std::span<const FaultType> fault_types_;
   const FaultDurations& fault_durations_;
-  std::set<Happening> usual_;
-  std::map<std::tuple<FaultType, Happening>, unsigned> firsts_;
-  std::map<std::tuple<FaultType, Happening>, unsigned> seconds_;
-  std::map<const InjectedFault*, unsigned> runs_;
+  Set<Happening> usual_;
+  Map<std::tuple<FaultType, Happening>, unsigned> firsts_;
+  Map<std::tuple<FaultType, Happening>, unsigned> seconds_;
+  Map<const InjectedFault*, unsigned> runs_;
   std::vector<Candidate> candidates_;
 };
 

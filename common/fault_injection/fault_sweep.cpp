@@ -1,5 +1,6 @@
 #include "common/fault_injection/fault_sweep.hpp"
 
+#include "common/core/ordered.hpp"
 #include "common/simulator/script.hpp"
 #include "common/trace/value_text.hpp"
 
@@ -146,7 +147,7 @@ void describe_place(const AnyValue& content, InjectionPoint& point) {
 
 using Indexes = std::vector<std::size_t>;
 // By what happens, and its choices: a refusal is another moment than a consent.
-using IndexesByEvent = std::map<std::pair<std::string_view, std::uint64_t>, Indexes>;
+using IndexesByEvent = Map<std::pair<std::string_view, std::uint64_t>, Indexes>;
 
 // Shares out so many among the moments: whoever has fewer than its share leaves the rest to others.
 void add_shares(const IndexesByEvent& moments, std::size_t left, Indexes& chosen) {

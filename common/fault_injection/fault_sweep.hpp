@@ -6,11 +6,11 @@
 // tried the same, on every machine.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/trace/event.hpp"
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -75,7 +75,7 @@ class InjectionPointFinder final : public Observer {
  private:
   std::vector<NodeId> scripted_;
   std::vector<InjectionPoint> injection_points_;
-  std::map<NodeId, SharedValue> written_;  // the last record
+  Map<NodeId, SharedValue> written_;  // the last record
 };
 
 // One fault at one place: what to add to the run, as for `--fault`.

@@ -1,5 +1,6 @@
 #include "common/fault_injection/shrinker.hpp"
 
+#include "common/core/ordered.hpp"
 #include "common/simulator/step_text.hpp"
 
 #include <fmt/format.h>
@@ -8,7 +9,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
-#include <set>
 #include <utility>
 
 namespace dsys::fault_injection {
@@ -200,7 +200,7 @@ class Shrinker {
   Duration length_max_{};         // twice as long as that took
   std::uint64_t runs_ = 0;
   std::uint64_t spent_ = 0;  // events of all runs
-  std::set<std::string> tried_;
+  Set<std::string> tried_;
 };
 
 }  // namespace

@@ -10,11 +10,12 @@
 // comparison fails, the search begins anew without it.
 #include "common/model_checker/explorer.hpp"
 
+#include "common/core/ordered.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <span>
 #include <vector>
 
@@ -39,10 +40,10 @@ void Explorer::take_symmetric(const Checkers& checkers) {
     return;
   }
 
-  std::map<std::vector<NodeId>, std::uint32_t> numbers;
+  Map<std::vector<NodeId>, std::uint32_t> numbers;
   std::vector<NodeId> renamed = names;
   do {
-    numbers.emplace(renamed, static_cast<std::uint32_t>(renamings_.size()));
+    numbers.try_emplace(renamed, static_cast<std::uint32_t>(renamings_.size()));
     renamings_.emplace_back(names, renamed);
     for (const NodeSlot& slot : slots_) {
       renamed_slots_.push_back(slot_of(renamings_.back().of(slot.id)));

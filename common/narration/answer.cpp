@@ -1,6 +1,7 @@
 #include "common/narration/answer.hpp"
 
 #include "common/core/error.hpp"
+#include "common/core/ordered.hpp"
 #include "common/formats/statements.hpp"
 #include "common/narration/phrases.hpp"
 
@@ -76,8 +77,8 @@ Answer::Answer(std::string_view sentence, const ProtocolTypes& protocol) {
   }
 }
 
-std::set<std::string_view> Answer::variants() const {
-  std::set<std::string_view> names;
+Set<std::string_view> Answer::variants() const {
+  Set<std::string_view> names;
   for (const Hole& hole : holes_) {
     if (!hole.variant.empty()) names.insert(hole.variant);
   }
@@ -123,7 +124,8 @@ void Answer::Hole::take(const std::string& value) {
 // n2 before n10.
 std::string Answer::Hole::listed() const {
   constexpr std::size_t listed_max = 10;
-  std::vector<std::pair<std::string, std::uint64_t>> rows(tally.begin(), tally.end());
+  std::vector<std::pair<std::string, std::uint64_t>> rows;
+  for (const auto& [name, count] : tally) rows.emplace_back(name, count);
   std::sort(rows.begin(), rows.end(), [](const auto& left, const auto& right) {
     return std::tuple(left.first.size(), left.first) < std::tuple(right.first.size(), right.first);
   });

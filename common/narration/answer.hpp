@@ -6,12 +6,11 @@
 // problems/README.md has all kinds of holes.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/narration/event_pattern.hpp"
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,7 +23,7 @@ class Answer {
   Answer(std::string_view sentence, const ProtocolTypes& protocol);
 
   // The flaws or alternatives, named behind `with:`, whose runs it wants to see too.
-  std::set<std::string_view> variants() const;
+  Set<std::string_view> variants() const;
 
   // Of the run itself, or of that of a variant.
   void see(const Event& event, std::string_view variant = {});
@@ -47,7 +46,7 @@ class Answer {
 
     std::uint64_t count = 0;
     std::optional<std::string> picked;
-    std::map<std::string, std::uint64_t> tally;
+    Map<std::string, std::uint64_t> tally;
     long long sum = 0;
     std::optional<Time> since;
     std::optional<Duration> longest;

@@ -1,11 +1,11 @@
 #include "common/narration/causal_past.hpp"
 
+#include "common/core/ordered.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstddef>
-#include <map>
-#include <set>
 #include <span>
 #include <string>
 #include <tuple>
@@ -53,7 +53,7 @@ class CausalPast {
   }
 
   std::span<const trace::Entry> entries_;
-  std::set<NodeId> nodes_;
+  Set<NodeId> nodes_;
   std::multiset<Message> awaited_;
   std::vector<trace::Entry> past_;
   bool has_timer_ = false;
@@ -68,12 +68,12 @@ std::vector<trace::Entry> causal_past(std::span<const trace::Entry> entries) {
 std::string doubled_request(std::span<const trace::Entry> entries,
                             const properties::Verdict& verdict) {
   if (verdict.text.name != "Linearizability") return {};
-  std::map<std::string, Time> delivered;
+  Map<std::string, Time> delivered;
   std::string told;
   for (const trace::Entry& entry : entries) {
     if (entry.kind != EventKind::deliver || is_under_test(entry.peer)) continue;
     if (verdict.reason.find(fmt::format("{}'s", entry.peer)) == std::string::npos) continue;
-    const auto [first, is_new] = delivered.emplace(
+    const auto [first, is_new] = delivered.try_emplace(
         fmt::format("{} was given {}'s {} {}", entry.node, entry.peer, entry.type, entry.fields),
         entry.time);
     if (is_new) continue;

@@ -1,6 +1,7 @@
 // `check --every-fault`: a scenario once as it is, and again with each fault at each moment.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/fault_injection/fault_sweep.hpp"
 #include "common/formats/json.hpp"
 #include "common/narration/failure_summary.hpp"
@@ -11,7 +12,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,8 +30,8 @@ struct EveryFault {
   std::uint64_t runs = 0;            // the first one, without a fault of ours, included
   std::uint64_t events = 0;
   std::uint64_t broken_runs = 0;
-  std::map<fault_injection::FaultType, std::uint64_t> broken_by;  // of those with a fault of ours
-  std::optional<FailureSummary> first;                            // the one that breaks earliest
+  Map<fault_injection::FaultType, std::uint64_t> broken_by;  // of those with a fault of ours
+  std::optional<FailureSummary> first;                       // the one that breaks earliest
   std::vector<CrashPoint> moments;  // in their order, if the problem can tell
 };
 

@@ -1,5 +1,6 @@
 #include "common/narration/flaw_story_printer.hpp"
 
+#include "common/core/ordered.hpp"
 #include "common/formats/json.hpp"
 #include "common/narration/lanes.hpp"
 #include "common/narration/output_form.hpp"
@@ -12,7 +13,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -65,7 +65,7 @@ bool print_told_lanes(const narration::FlawStory& told, LaneChoice choice,
     story_entries.push_back({step.note, arrow_of(step.note, told.entries)});
     story_entries.back().entry.fields = step.text();
   }
-  std::set<NodeId> nodes;
+  Set<NodeId> nodes;
   for (const trace::Entry& entry : told.entries) nodes.insert(entry.node);
   nodes.erase(NodeId{});
   auto lanes =

@@ -1,5 +1,6 @@
 #include "common/narration/lanes.hpp"
 
+#include "common/core/ordered.hpp"
 #include "common/core/text.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/narration/run_report.hpp"
@@ -15,7 +16,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -121,9 +121,9 @@ void Arrows::see(const Event& event) {
 std::optional<Arrow> Arrows::take(const Event& event) {
   if (event.kind == EventKind::send) return Arrow{event.node, event.peer};
   if (event.kind == EventKind::lose) return Arrow{event.peer, event.node, true};
-  const auto arrival = arrivals_.extract(event.node);
-  if (arrival.empty() || arrival.mapped().time != event.time) return std::nullopt;
-  return Arrow{arrival.mapped().from, event.node};
+  const auto arrival = arrivals_.take(event.node);
+  if (!arrival || arrival->time != event.time) return std::nullopt;
+  return Arrow{arrival->from, event.node};
 }
 
 void Arrows::add_later(const Event& event, StoryEntry& last) {
@@ -165,10 +165,10 @@ std::optional<Lanes> Lanes::begin(LaneChoice choice, TraceForm form, std::vector
 
 std::vector<NodeId> Lanes::topology_of(std::vector<NodeId> nodes,
                                        std::span<const StoryEntry> story) {
-  std::set<NodeId> told;
+  Set<NodeId> told;
   for (const StoryEntry& one : story) {
     told.insert(one.entry.node);
-    if (one.arrow) told.insert({one.arrow->from, one.arrow->to});
+    if (one.arrow) told.insert_all({one.arrow->from, one.arrow->to});
     if (const auto struck = struck_by(one.entry)) told.insert(struck->node);
   }
   std::erase_if(nodes, [&](NodeId node) { return !is_under_test(node) && !told.contains(node); });

@@ -2,13 +2,13 @@
 #pragma once
 
 #include "common/core/node_id.hpp"
+#include "common/core/ordered.hpp"
 #include "common/narration/output_form.hpp"
 #include "common/terminal/terminal.hpp"
 #include "common/trace/trace.hpp"
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -47,7 +47,7 @@ class Arrows {
     Time time{};
   };
 
-  std::map<NodeId, Arrival> arrivals_;  // what each node is handling
+  Map<NodeId, Arrival> arrivals_;  // what each node is handling
 };
 
 class Lanes {
@@ -87,7 +87,7 @@ class Lanes {
   std::vector<NodeId> nodes_;
   std::size_t lane_width_;
   terminal::Terminal* terminal_;
-  std::map<NodeId, NodeStatus> statuses_;
+  Map<NodeId, NodeStatus> statuses_;
   std::size_t rows_ = 0;  // below the last head
 };
 

@@ -1,12 +1,12 @@
 #include "common/narration/story_printer.hpp"
 
+#include "common/core/ordered.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -45,7 +45,7 @@ std::vector<StoryLine> lines_of_story(std::span<const StoryEntry> story) {
 std::vector<StoryLine> folded(const std::vector<StoryLine>& lines) {
   constexpr std::size_t told_enough = 4;
   constexpr std::size_t alike_min = 3;
-  std::map<std::string, std::size_t> told;  // without its numbers
+  Map<std::string, std::size_t> told;  // without its numbers
   std::vector<StoryLine> kept;
   std::vector<StoryLine> alike;
   const auto fold = [&] {

@@ -1,13 +1,13 @@
 #include "common/node_protocol/wire.hpp"
 
 #include "common/core/error.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/text.hpp"
 #include "common/trace/value_text.hpp"
 
 #include <fmt/format.h>
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -169,7 +169,7 @@ std::optional<SiftedAnswer> sifted_answer(std::string_view line) {
   if (!is_json || !reader.view().member("effects")) return std::nullopt;
   const JsonView answer = reader.view();
   SiftedAnswer sifted;
-  std::map<std::string, std::string_view> kept;
+  Map<std::string, std::string_view> kept;
   for (auto at = answer.begin(); at != answer.end(); ++at) {
     const JsonView name = *at;
     ++at;

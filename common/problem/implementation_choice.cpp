@@ -1,6 +1,7 @@
 #include "common/problem/implementation_choice.hpp"
 
 #include "common/core/error.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/os/shell_quoting.hpp"
 #include "common/terminal/terminal.hpp"
@@ -13,7 +14,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,7 +34,7 @@ std::string shell_command(const node_protocol::Command& command) {
 void tell_of_answer(const std::string& remark) {
   constexpr std::size_t remarks_max = 5;
   static std::mutex mutex;
-  static std::set<std::string> told;
+  static Set<std::string> told;
   const std::scoped_lock lock(mutex);
   if (told.size() < remarks_max && told.insert(remark).second)
     terminal::complain("an answer " + remark);

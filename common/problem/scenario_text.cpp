@@ -2,6 +2,7 @@
 
 #include "common/core/error.hpp"
 #include "common/core/numbers.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 #include "common/problem/topology_syntax.hpp"
@@ -13,10 +14,8 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <span>
 #include <utility>
 
@@ -55,7 +54,7 @@ struct Heading {
   }
 };
 
-void include_common(const std::map<std::string_view, Paragraph>& commons, const Statement& line,
+void include_common(const Map<std::string_view, Paragraph>& commons, const Statement& line,
                     Paragraph& into) {
   for (const std::string_view name : pieces_between(line.rest, ' ')) {
     const auto found = commons.find(name);
@@ -70,14 +69,14 @@ void include_common(const std::map<std::string_view, Paragraph>& commons, const 
 
 // Each scenario and search, with the lines of `common NAME` in place of each `with NAME`.
 std::vector<Paragraph> paragraphs_of(const std::vector<Statement>& statements) {
-  std::map<std::string_view, Paragraph> commons;
-  std::set<std::pair<std::string_view, std::string_view>> heads;
+  Map<std::string_view, Paragraph> commons;
+  Set<std::pair<std::string_view, std::string_view>> heads;
   std::vector<Paragraph> all;
   Paragraph* open = nullptr;
   for (const Statement& line : statements) {
     if (is_among(line.word, head_words)) {
       const std::string_view name = Heading(line).name;
-      if (!heads.emplace(line.word, name).second) {
+      if (!heads.insert({line.word, name}).second) {
         line.refuse(fmt::format("there is a {} {} already; give it another name", line.word,
                                 in_quotes(name)));
       }
@@ -157,7 +156,7 @@ class TopologyReader {
       if (known == nullptr) continue;
       Notation rest(line.rest, known->form);
       known->take(setup, rest, line.word);
-      for (const NodeId node : rest.named_nodes()) named_.emplace(node, &line);
+      for (const NodeId node : rest.named_nodes()) named_.try_emplace(node, &line);
     }
   }
 
@@ -165,7 +164,7 @@ class TopologyReader {
   const Implementation& implementation_;
   unsigned nodes_;
   simulator::Topology topology_;
-  std::map<NodeId, const Statement*> named_;
+  Map<NodeId, const Statement*> named_;
 };
 
 bool is_of_talk(const Statement& line) {

@@ -2,10 +2,10 @@
 // never graded.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/trace/event.hpp"
 
 #include <cstdint>
-#include <map>
 
 namespace dsys::properties {
 
@@ -38,7 +38,7 @@ class EfficiencyMeter final : public Observer {
 
  private:
   MarkOperation mark_;
-  std::map<NodeId, Time> begun_;
+  Map<NodeId, Time> begun_;
   Efficiency measured_;
 };
 

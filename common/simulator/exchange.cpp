@@ -1,6 +1,7 @@
 #include "common/simulator/exchange.hpp"
 
 #include "common/core/error.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
 #include "common/simulator/scripted_peer.hpp"
@@ -12,7 +13,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <map>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -178,7 +178,7 @@ class ExchangeReader {
   const ProtocolTypes& protocol_;
   const Vocabulary& vocabulary_;
   Topology& topology_;
-  std::map<NodeId, std::vector<ExchangeLine>> lines_;
+  Map<NodeId, std::vector<ExchangeLine>> lines_;
 };
 
 }  // namespace

@@ -1,11 +1,11 @@
 #include "common/simulator/scripted_peer.hpp"
 
+#include "common/core/ordered.hpp"
 #include "common/simulator/script.hpp"
 #include "common/trace/notation.hpp"
 #include "common/trace/quotation.hpp"
 
 #include <cstddef>
-#include <map>
 #include <memory>
 #include <span>
 #include <string_view>
@@ -51,7 +51,7 @@ class ScriptedPeer final : public Node {
   void on_timer(AnyContext& context, const SharedValue& timer) override {
     const auto* const next = timer->as<NextLine>();
     if (next == nullptr) return usual_->on_timer(context, timer);
-    perform(context, planned_.extract(next->number).mapped());
+    perform(context, planned_.take(next->number).value());
   }
 
  private:
@@ -68,7 +68,7 @@ class ScriptedPeer final : public Node {
 
   void plan(AnyContext& context, const Planned& planned, Duration after) {
     if (after == 0ns && planned.question != nullptr) return perform(context, planned);
-    planned_.emplace(++plans_, planned);
+    planned_.try_emplace(++plans_, planned);
     context.effects().emplace_back(
         SetTimer{new HeldValue<NextLine>({plans_}, place_of_next_line), after});
   }
@@ -107,8 +107,8 @@ class ScriptedPeer final : public Node {
 
   std::unique_ptr<Node> usual_;
   std::vector<ExchangeLine> lines_;
-  std::map<std::string_view, SharedValue> latest_;  // message of each type that has arrived
-  std::map<std::uint64_t, Planned> planned_;
+  Map<std::string_view, SharedValue> latest_;  // message of each type that has arrived
+  Map<std::uint64_t, Planned> planned_;
   std::uint64_t plans_ = 0;
 };
 

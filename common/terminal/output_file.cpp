@@ -1,18 +1,25 @@
 #include "common/terminal/output_file.hpp"
 
 #include "common/core/error.hpp"
+#include "common/core/ordered.hpp"
+#include "common/terminal/terminal.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <system_error>
 
 namespace dsys::terminal {
 
 void check_files_differ(const std::vector<NamedFile>& written) {
   namespace files = std::filesystem;
-  std::map<files::path, std::string_view> options;
+  Map<files::path, std::string_view> options;
   for (const NamedFile& one : written) {
     std::error_code error;
     if (one.path.empty() || files::is_other(one.path, error)) continue;
     const files::path path = files::weakly_canonical(files::absolute(one.path, error), error);
     if (error) continue;
-    const auto [first, is_new] = options.emplace(path, one.option);
+    const auto [first, is_new] = options.try_emplace(path, one.option);
     if (is_new) continue;
     throw UsageError(
         fmt::format("{} and {}: name one file; give each its own", first->second, one.option));

@@ -1,6 +1,7 @@
 // The page: its files, and the album as JSON. Lists stand for structs where there are many of them;
 // page.js names their parts in the same order.
 #include "common/core/embedded.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/text.hpp"
 #include "common/formats/json.hpp"
 #include "common/visualizer/export.hpp"
@@ -10,7 +11,6 @@
 
 #include <array>
 #include <cstddef>
-#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -40,7 +40,7 @@ class Texts {
   const Json& json() const { return texts_; }
 
  private:
-  std::map<std::string, std::size_t> numbers_;
+  Map<std::string, std::size_t> numbers_;
   Json texts_ = Json::array();
 };
 

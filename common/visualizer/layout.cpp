@@ -1,12 +1,12 @@
 #include "common/visualizer/layout.hpp"
 
+#include "common/core/ordered.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cctype>
 #include <iterator>
-#include <map>
-#include <set>
 #include <string_view>
 #include <utility>
 
@@ -117,11 +117,11 @@ class Placing {
   // Everybody if they are few; else only those of whom a row tells.
   void choose_lanes() {
     constexpr std::size_t few = 7;
-    std::set<NodeId> told;
+    Set<NodeId> told;
     for (const std::size_t row : layout_.rows) told.insert(frames_[row].entry.node);
     for (const Arrow& one : layout_.arrows) {
       const trace::Entry& sent = frames_[one.sending].entry;
-      if (one.named_at) told.insert({sent.node, sent.peer});
+      if (one.named_at) told.insert_all({sent.node, sent.peer});
     }
     for (const Frame& one : frames_) {
       if (one.entry.kind == EventKind::start) layout_.lanes.push_back(one.entry.node);
@@ -195,8 +195,8 @@ class Placing {
   const std::vector<Frame>& frames_;
   FrameRange cut_;
   Layout layout_{};
-  std::map<std::size_t, std::vector<std::size_t>> rows_of_turn_;
-  std::map<NodeId, Band> open_;
+  Map<std::size_t, std::vector<std::size_t>> rows_of_turn_;
+  Map<NodeId, Band> open_;
 };
 
 }  // namespace

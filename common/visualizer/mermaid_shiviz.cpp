@@ -1,4 +1,5 @@
 // A still as text for other tools to draw: Mermaid and ShiViz.
+#include "common/core/ordered.hpp"
 #include "common/core/text.hpp"
 #include "common/formats/json.hpp"
 #include "common/formats/statements.hpp"
@@ -11,7 +12,6 @@
 #include <cctype>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -78,7 +78,7 @@ std::string mermaid_row(const Recording& recording, const Layout& layout, std::s
   return out;
 }
 
-using VectorClock = std::map<std::string, std::uint64_t>;
+using VectorClock = Map<std::string, std::uint64_t>;
 
 }  // namespace
 
@@ -112,8 +112,8 @@ std::string shiviz_of(const Diagram& diagram) {
   const Recording& recording = *diagram.recording;
   std::string out = R"((?<host>\S+) (?<clock>{.*})\n(?<event>.*))"
                     "\n";
-  std::map<std::string, VectorClock> clocks;
-  std::map<std::size_t, VectorClock> sent;
+  Map<std::string, VectorClock> clocks;
+  Map<std::size_t, VectorClock> sent;
   for (const std::size_t place : rows_of(recording, trace::Detail::all, diagram.cut)) {
     const Frame& frame = recording.frames[place];
     const EventKind kind = frame.entry.kind;

@@ -1,5 +1,6 @@
 #include "common/visualizer/record_run.hpp"
 
+#include "common/core/ordered.hpp"
 #include "common/core/text.hpp"
 #include "common/narration/stories_file.hpp"
 #include "common/narration/watch.hpp"
@@ -9,9 +10,7 @@
 #include <algorithm>
 #include <cctype>
 #include <cstddef>
-#include <map>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -24,9 +23,9 @@ constexpr std::string_view reference_name = "the reference";
 // --- What is said twice ---
 
 // Its numbers, and the first four letters of its longer words.
-std::set<std::string> stems_in(const std::string& sentence) {
+Set<std::string> stems_in(const std::string& sentence) {
   constexpr std::size_t stem_size = 4;
-  std::set<std::string> stems;
+  Set<std::string> stems;
   std::string word;
   for (const char letter : sentence + " ") {
     if (std::isalnum(static_cast<unsigned char>(letter)) != 0) {
@@ -48,12 +47,12 @@ bool is_new_output(const Recording& recording, std::size_t place) {
   constexpr std::size_t reach = 8;
   const Frame& output = recording.frames[place];
   if (output.entry.kind != EventKind::emit) return false;
-  const std::set<std::string> own = stems_in(output.sentence);
+  const Set<std::string> own = stems_in(output.sentence);
   const std::size_t end = std::min(place + reach, recording.frames.size());
   for (std::size_t i = place - std::min(place, reach); i < end && !own.empty(); ++i) {
     const Frame& one = recording.frames[i];
     if (one.entry.kind != EventKind::note || one.turn != output.turn || !one.is_told) continue;
-    const std::set<std::string> said = stems_in(one.sentence);
+    const Set<std::string> said = stems_in(one.sentence);
     if (std::includes(said.begin(), said.end(), own.begin(), own.end())) return false;
   }
   return true;
@@ -77,7 +76,8 @@ std::size_t add_ending(Recording& recording, Time time, std::string sentence) {
 void mark_causes(Recording& recording, std::size_t last, NodeId node) {
   constexpr std::size_t close_up_max = 8;
   std::size_t close_up = 0;
-  std::map<NodeId, std::size_t> until{{node, last}};
+  Map<NodeId, std::size_t> until;
+  until[node] = last;
   for (std::size_t i = recording.frames.size(); i-- > 0;) {
     Frame& frame = recording.frames[i];
     const trace::Entry& entry = frame.entry;
@@ -279,16 +279,16 @@ void tell_reference(const narration::FlawStory& told, const Recording& flawed,
                     Recording& recording) {
   constexpr std::size_t own_words_max = 6;
   std::multiset<std::pair<NodeId, std::string>> steps;
-  std::set<NodeId> nodes;
+  Set<NodeId> nodes;
   for (const narration::StoryStep& one : told.steps) {
     if (one.note.number > flawed.frames.size()) break;
     nodes.insert(one.note.node);
     steps.emplace(one.note.node,
                   one.is_bare ? flawed.frames[one.note.number - 1].sentence : one.note.fields);
   }
-  std::set<std::tuple<Time, NodeId, std::string>> said;
+  Set<std::tuple<Time, NodeId, std::string>> said;
   for (const Frame& one : flawed.frames)
-    said.emplace(one.entry.time, one.entry.node, one.entry.fields);
+    said.insert({one.entry.time, one.entry.node, one.entry.fields});
   const Time mistake = told.steps[told.mistake].note.time;
   std::size_t own_words = 0;
   for (Frame& one : recording.frames) {

@@ -99,7 +99,7 @@ void RunRecorder::inspect(NodeId id, const Node& node) {
   std::vector<Inspected> fields;
   node.inspect(fields);
   for (Inspected& one : fields) {
-    const auto [known, is_new] = slot.fields.emplace(one.name, one.text);
+    const auto [known, is_new] = slot.fields.try_emplace(one.name, one.text);
     if (!is_new && known->second == one.text) continue;
     known->second = one.text;
     buffer_.recording.changes.push_back({slot.turn, std::move(one.name), std::move(one.text)});

@@ -1,13 +1,13 @@
 // Records a film: the events as an observer, and the nodes' fields from within their seats.
 #pragma once
 
+#include "common/core/ordered.hpp"
 #include "common/narration/phrases.hpp"
 #include "common/simulator/scenario.hpp"
 #include "common/visualizer/recording.hpp"
 
 #include <cstddef>
 #include <deque>
-#include <map>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -43,12 +43,12 @@ class RunRecorder final : public Observer {
   struct NodeSlot {
     std::size_t turn = 0;
     bool is_awaited = false;  // a search also calls handlers for ways that it does not tell
-    std::map<std::string, std::string> fields;
+    Map<std::string, std::string> fields;
   };
   struct Buffer {
     Recording recording;
-    std::map<NodeId, NodeSlot> slots;
-    std::map<std::tuple<NodeId, NodeId, std::string>, Mail> mail;
+    Map<NodeId, NodeSlot> slots;
+    Map<std::tuple<NodeId, NodeId, std::string>, Mail> mail;
     bool is_cut = false;
   };
 

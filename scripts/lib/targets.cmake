@@ -21,6 +21,7 @@ endfunction()
 dsys_precompiled_header(HOT)
 dsys_precompiled_header(COLD <filesystem>
   ${PROJECT_SOURCE_DIR}/common/core/dispatch.hpp
+  ${PROJECT_SOURCE_DIR}/common/core/ordered.hpp
   ${PROJECT_SOURCE_DIR}/common/problem/problem.hpp
   ${PROJECT_SOURCE_DIR}/common/terminal/terminal.hpp)
 set(dsys_flags_COLD $<$<BOOL:${DSYS_QUICK_BUILD}>:-Og>)

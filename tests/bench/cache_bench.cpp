@@ -1,9 +1,9 @@
 // What a request costs each policy of eviction: a million keys by Zipf's law, and room for a tenth
 // of them (`items`), beside a list and a map of the standard library.
-#include "problems/cache/eviction.hpp"
 #include "problems/cache/commands/policies.hpp"
 #include "problems/cache/commands/sampled.hpp"
 #include "problems/cache/commands/tiny_lfu.hpp"
+#include "problems/cache/eviction.hpp"
 #include "tests/bench/requests.hpp"
 
 #include <benchmark/benchmark.h>

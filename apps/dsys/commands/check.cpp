@@ -9,6 +9,7 @@
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
 #include "common/core/numbers.hpp"
+#include "common/core/ordered.hpp"
 #include "common/core/text.hpp"
 #include "common/formats/json.hpp"
 #include "common/model_checker/saved_counterexample.hpp"
@@ -31,7 +32,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -46,8 +46,8 @@ namespace {
 struct Sweep {
   const simulator::Scenario* scenario = nullptr;
   std::uint64_t events = 0;
-  std::map<std::string_view, std::uint64_t> seen;  // sometimes-properties: in how many seeds
-  std::map<std::string_view, std::uint64_t> not_judged{};  // the same, of runs that were too short
+  Map<std::string_view, std::uint64_t> seen;          // sometimes-properties: in how many seeds
+  Map<std::string_view, std::uint64_t> not_judged{};  // the same, of runs that were too short
   std::uint64_t broken_seeds = 0;
   std::optional<narration::FailureSummary> first{};  // of the first broken seed
 };

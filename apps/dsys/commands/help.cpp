@@ -9,6 +9,7 @@
 #include "apps/dsys/usage.hpp"
 #include "common/core/error.hpp"
 #include "common/core/exit_status.hpp"
+#include "common/core/ordered.hpp"
 #include "common/formats/statements.hpp"
 #include "common/narration/run_report.hpp"
 #include "common/problem/problem.hpp"
@@ -23,7 +24,6 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -80,7 +80,7 @@ void print_events(const problem::Problem& problem, terminal::Terminal& terminal)
 }
 
 std::string roles_of(const problem::Problem& problem) {
-  std::set<std::string_view> roles;
+  Set<std::string_view> roles;
   for (const simulator::Scenario& one : problem.scenarios)
     roles.insert(one.roles.begin(), one.roles.end());
   return roles.empty() ? "" : fmt::format("; here also {}", fmt::join(roles, ", "));

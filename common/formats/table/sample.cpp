@@ -1,9 +1,9 @@
 #include "common/formats/table/sample.hpp"
 
+#include "common/core/text.hpp"
 #include "common/formats/table/frame.hpp"
 #include "common/formats/table/input.hpp"
 #include "common/formats/table/words.hpp"
-#include "common/core/text.hpp"
 
 #include <utility>
 

@@ -2,8 +2,8 @@
 
 #include "common/core/error.hpp"
 #include "common/core/suggestion.hpp"
-#include "common/formats/table/fields.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/table/fields.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 // A candidate whose answers are written down, with the time that each took.
 #include "common/core/error.hpp"
-#include "common/formats/statements.hpp"
 #include "common/core/suggestion.hpp"
 #include "common/core/text.hpp"
+#include "common/formats/statements.hpp"
 #include "common/study/interview/candidate.hpp"
 #include "common/study/interview/guide.hpp"
 #include "common/study/quiz.hpp"

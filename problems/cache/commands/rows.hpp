@@ -3,8 +3,8 @@
 #pragma once
 
 #include "common/formats/table/reader.hpp"
-#include "problems/cache/eviction.hpp"
 #include "problems/cache/commands/request.hpp"
+#include "problems/cache/eviction.hpp"
 
 #include <cstddef>
 #include <cstdint>

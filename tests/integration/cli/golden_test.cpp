@@ -4,8 +4,8 @@
 // builds of both compilers print the same bytes.
 #include "apps/dsys/problems.hpp"
 #include "common/core/hash.hpp"
-#include "tests/support/program.hpp"
 #include "tests/support/paths.hpp"
+#include "tests/support/program.hpp"
 
 #include <doctest/doctest.h>
 
@@ -33,7 +33,8 @@ std::vector<std::string> golden_files(bool digests) {
   std::vector<std::string> files;
   for (const cli::PlannedProblem& one : all_problems()) {
     if (one.problem == nullptr) continue;
-    const std::string folder = source_folder + ("/tests/integration/golden/" + std::string(one.name));
+    const std::string folder =
+        source_folder + ("/tests/integration/golden/" + std::string(one.name));
     if (!std::filesystem::exists(folder)) continue;  // a new problem has none yet
     for (const auto& file : std::filesystem::directory_iterator(folder)) {
       const bool is_digests = file.path().filename() == "digests";

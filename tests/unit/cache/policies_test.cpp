@@ -1,11 +1,11 @@
 #include "problems/cache/commands/policies.hpp"
-#include "problems/cache/eviction.hpp"
 #include "problems/cache/commands/expiry.hpp"
 #include "problems/cache/commands/made_trace.hpp"
 #include "problems/cache/commands/sampled.hpp"
 #include "problems/cache/commands/tiny_lfu.hpp"
-#include "tests/unit/cache/oracles.hpp"
+#include "problems/cache/eviction.hpp"
 #include "tests/support/sanitized.hpp"
+#include "tests/unit/cache/oracles.hpp"
 
 #include <doctest/doctest.h>
 
