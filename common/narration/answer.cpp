@@ -125,7 +125,7 @@ void Answer::Hole::take(const std::string& value) {
 std::string Answer::Hole::listed() const {
   constexpr std::size_t listed_max = 10;
   std::vector<std::pair<std::string, std::uint64_t>> rows;
-  for (const auto& [name, count] : tally) rows.emplace_back(name, count);
+  for (const auto& entry : tally) rows.emplace_back(entry.first, entry.second);
   std::sort(rows.begin(), rows.end(), [](const auto& left, const auto& right) {
     return std::tuple(left.first.size(), left.first) < std::tuple(right.first.size(), right.first);
   });

@@ -1,6 +1,7 @@
 #include "problems/hashring/commands/fitting.hpp"
 
 #include "common/core/text.hpp"
+#include "common/terminal/text_width.hpp"
 
 #include <vector>
 
@@ -12,17 +13,6 @@ struct Glyph {
   std::size_t columns = 1;
 };
 
-// UTF-8 sorts as its characters do. Accents take no column; East Asian letters and emoji take two.
-std::size_t columns_of_letter(std::string_view letter) {
-  const auto is_in = [&](std::string_view first, std::string_view last) {
-    return letter >= first && letter <= last;
-  };
-  if (is_in("\u0300", "\u036F")) return 0;
-  const bool is_wide = is_in("\u2E80", "\uA4CF") || is_in("\uAC00", "\uD7A3") ||
-                       is_in("\uFF01", "\uFF60") || is_in("\U0001F300", "\U0003FFFD");
-  return is_wide ? 2 : 1;
-}
-
 std::vector<Glyph> glyphs_of(std::string_view text, const terminal::Terminal& terminal) {
   const bool has_ascii_only = terminal.height() && !terminal.unicode();
   std::vector<Glyph> glyphs;
@@ -31,7 +21,7 @@ std::vector<Glyph> glyphs_of(std::string_view text, const terminal::Terminal& te
     while (size < text.size() && continues_character(text[size])) ++size;
     const std::string_view letter = text.substr(0, size);
     const bool is_shown = printable_line(letter, size) == letter && (size == 1 || !has_ascii_only);
-    glyphs.push_back(is_shown ? Glyph{letter, columns_of_letter(letter)} : Glyph{"?"});
+    glyphs.push_back(is_shown ? Glyph{letter, terminal::columns_of(letter)} : Glyph{"?"});
     text.remove_prefix(size);
   }
   return glyphs;
