@@ -75,7 +75,7 @@ void dispatch(Node& node, Context& context, const Timer& timer) {
 }
 
 // For whoever runs a node. One that has something to do before any handler, such as a look at the
-// clock, does that in an `on_message` or `on_timer` of its own, which then calls `give`.
+// clock, does that in an `on_message` or `on_timer` of its own, which then calls `dispatch`.
 template <typename Node, typename Context, typename Message>
 void dispatch_input(Node& node, Context& context, NodeId from, const Message& message) {
   if constexpr (requires { &Node::on_message; }) {

@@ -113,7 +113,7 @@ Implementation implementation(Make make) {
 // An invariant that does not hold in a node of ours is the node's failure.
 [[noreturn]] void fail(NodeId self, const BrokenInvariant& broken);
 
-// A node that is a value: an aggregate with `on_start` and its handlers (give.hpp).
+// A node that is a value: an aggregate with `on_start` and its handlers (dispatch.hpp).
 template <Protocol P, typename Value>
 class ValueNode final : public Node {
  public:

@@ -43,7 +43,7 @@ enum class TypeKind : std::uint8_t {
   structure,
 };
 
-// Called with the address of each element of a list; `seat` is the caller's.
+// Called with the address of each element of a list; `closure` is the caller's.
 using VisitElement = void (*)(void* closure, const void* element);
 
 struct Type {

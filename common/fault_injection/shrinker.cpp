@@ -17,7 +17,7 @@ namespace {
 using Script = std::vector<std::string>;
 
 // The script without some of its steps. What would strike at once after them must not strike
-// earlier: `hands_on` gives it the last moment that they waited for.
+// earlier: `handed_on` gives it the last moment that they waited for.
 enum class Waiting : bool { dropped, handed_on };
 
 std::optional<Script> without_steps(const Script& script, std::size_t begin, std::size_t end,

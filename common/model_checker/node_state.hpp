@@ -65,8 +65,8 @@ struct NodeTransition {
 // Called with what happens, without numbers or times.
 using EventSink = std::function<void(const Event& event)>;
 
-// What happens to `life` under the stimulus. `factory` makes the node anew at a start. The draws of
-// its handler are those of `choices`. Throws NodeFailure.
+// Applies `input` to `node_state`. `factory` recreates the node when it starts. The handler's
+// random draws come from `choices`. Throws NodeFailure.
 //
 // A wait is a long time in which nothing reaches the node, so that what it heard is long ago.
 NodeTransition transition(const NodeState& node_state, const NodeInput& input,

@@ -83,7 +83,7 @@ class StatefulProcess {
 using StatefulProcesses = std::vector<std::shared_ptr<StatefulProcess>>;
 
 // Makes nodes that are played by a program and can be explored: one of these for each search, as
-// with process_implementation. Their seats come to `seats`, which must live as long.
+// with process_implementation. Their processes go into `processes`, which must live as long.
 Implementation stateful_implementation(std::shared_ptr<const NodeProgram> node_program,
                                        const ProtocolTypes& protocol, StatefulProcesses& processes);
 

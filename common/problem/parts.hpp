@@ -15,6 +15,6 @@
   Implementation reference();                       /* flaws.cpp, beside what differs from it */   \
   std::vector<Flaw> flaws();                        /* flaws.cpp */                                \
   std::vector<Property> properties();               /* properties/, in the order of their ids */   \
-  const problem::TopologySyntax& topology_syntax(); /* cast.cpp: the words of scenarios.txt */     \
+  const problem::TopologySyntax& topology_syntax(); /* participants.cpp: scenario keywords */      \
   const problem::Problem& problem();                /* problem.cpp: all of these, and the texts */ \
   extern const std::span<const EmbeddedFile> embedded_files;

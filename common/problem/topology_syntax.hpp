@@ -121,7 +121,7 @@ TopologyKeyword word_read_by(std::string_view usage, std::string_view what,
           }};
 }
 
-// `cast` throws UsageError for a play that cannot be: anybody may have written it.
+// `topology` throws UsageError for an invalid configuration, because users write scenarios too.
 template <typename ScenarioConfig>
 TopologySyntax topology_syntax_of(
     simulator::Topology (*topology)(const Implementation& implementation, unsigned nodes,

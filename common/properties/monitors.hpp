@@ -6,7 +6,7 @@
 //   observe_before(const Event&)   they have not yet; all of these are called first
 //
 //   struct NobodyWaits {
-//     static constexpr std::array heeds{EventKind::timer};  // optional: it is spared the others
+//     static constexpr std::array event_filter{EventKind::timer};  // optional; default: all
 //     const Stability& calm;
 //     Time asked_at{};
 //     Reason observe(const Event& event);

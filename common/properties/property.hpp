@@ -2,7 +2,7 @@
 // history, crashes. Never by a node's fields, so that a learner's program is judged by the same
 // code as the reference.
 //
-// A property's state is a plain struct that names the facts it needs (clerk.hpp), with
+// A property's state is a plain struct that names the facts it needs (monitors.hpp), with
 //   Reason observe(const Event&)   the reason, at the event that breaks it; or observe_before
 //   Reason finish(const RunEnd&)   optional; what was still owed at the end
 //   Duration waits_for() const     optional; its patience with what is owed now, 0 if nothing is. A

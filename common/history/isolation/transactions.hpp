@@ -1,5 +1,5 @@
 // What clients saw of a database: transactions of reads and writes with their outcomes, as the
-// checks of isolation take them (list_append.hpp, rw_register.hpp).
+// checks of isolation take them (isolation.hpp).
 //
 // The caller numbers keys from 0 without gaps, since tables are indexed by them, and gives values
 // as any numbers: integers stand for themselves, anything else is numbered by the caller.
