@@ -1,4 +1,4 @@
-// Reads the command line and calls the verb.
+// Parses the command line and calls the subcommand.
 #pragma once
 
 #include "apps/dsys/option_parser.hpp"

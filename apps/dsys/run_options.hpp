@@ -1,4 +1,5 @@
-// The words that say what is run and who plays the nodes: alike in each verb that runs something.
+// The options that select what runs and which implementation the nodes use. Every subcommand that
+// runs something shares them.
 #pragma once
 
 #include "apps/dsys/engine_subcommands.hpp"

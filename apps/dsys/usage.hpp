@@ -1,7 +1,7 @@
-// What the command line takes, as the commands themselves tell it. No second list is kept: a
-// command is called with --help while a HelpIntrospection lives, and gets as far as `parse`, which
-// hands its options over. So a new verb or option is completed, and has its place in the manual, as
-// soon as it is there.
+// The usage of each command, as reported by the command itself, so there is no second list to
+// maintain. While a HelpIntrospection exists, a command that is called with --help runs as far as
+// `parse`, which reports its options. A new subcommand or option therefore appears in Tab
+// completion and in the manual automatically.
 #pragma once
 
 #include "apps/dsys/command_line.hpp"

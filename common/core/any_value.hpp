@@ -1,5 +1,5 @@
-// A message, timer, record or output of any protocol, as one type: whoever runs, records or judges
-// nodes need not know which protocol they speak. It is made once, and shared from then on.
+// A type-erased message, timer, record, or output, so that code that runs, records, or checks nodes
+// does not need to know their protocol. A value is created once and then shared.
 #pragma once
 
 #include "common/core/type.hpp"

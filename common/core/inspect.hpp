@@ -1,5 +1,5 @@
-// What a node holds, for a reader: a name and a text for each field, those of the structs within it
-// as `log.entries`. For pictures of a run; no judge sees it.
+// A node's state in readable form: a name and a text for each field. Fields of nested structs have
+// names such as `log.entries`. It is for visualizing a run; no checker sees it.
 #pragma once
 
 #include "common/core/describe.hpp"

@@ -1,8 +1,9 @@
-// What a problem says in order to run on a real system.
+// What a problem provides in order to run on a real system.
 //
-// The world runs in real time, and some seats of a scenario's cast are played by nodes that talk to
-// the system. Scripts, faults, judges, stories and learners' programs are those of the simulator.
-// So is the network between the seats: it has the scenario's delays, and can be split.
+// The World runs in real time, and some node slots of the scenario's topology hold adapters that
+// communicate with the system. Scripts, faults, checkers, stories, and learners' programs are the
+// same as in the simulator. So is the network between the nodes: it has the scenario's delays and
+// can be partitioned.
 #pragma once
 
 #include "common/engines/systems.hpp"

@@ -1,5 +1,5 @@
-// What a model understands and how it judges is one row of a table; the records are read and paired
-// for all of them alike, and handed to the model's judge.
+// Each model is one row of a table, which says what the model accepts and how it is checked.
+// Records are read and paired identically for all models and then passed to the model's checker.
 #pragma once
 
 #include "common/history/input/lines.hpp"

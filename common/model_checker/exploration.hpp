@@ -1,5 +1,5 @@
-// What a search explores: who takes part, from where on, what may go wrong and how often, and what
-// is judged. Within these bounds every order is tried.
+// What the model checker explores: the participants, the starting point, which faults may occur and
+// how often, and the properties to check. Within these bounds, it tries every order of events.
 #pragma once
 
 #include "common/simulator/scenario.hpp"

@@ -1,10 +1,10 @@
-// Explores what nodes may do in every order of deliveries, timers, crashes and choices, within
-// bounds. The first violation found is a shortest one.
+// Explores every order of deliveries, timers, crashes, and random choices, within bounds. The first
+// counterexample found is a shortest one.
 //
-// What a node is between two events is kept once and has a number; so has each message, each thing
-// that properties see, and each state of the properties. A node is asked only once what it does in
-// a state at an event. A state of the whole is a short list of numbers:
-//   the properties' state, the faults so far, each node's state, the messages under way in order.
+// Each distinct node state is stored once and identified by a number. So is each message, each
+// event that properties observe, and each state of the properties. A node's handler runs only once
+// for each pair of state and event. A global state is a short list of numbers:
+//   the properties' state, the faults so far, each node's state, the messages in flight in order.
 #pragma once
 
 #include "common/model_checker/breadth_first_search.hpp"

@@ -1,8 +1,8 @@
-// The states that a search has seen, exactly, each with the step that first led to it.
+// The exact set of states that a search has visited, each with the step that first reached it.
 //
-// A store is cut into shards by the hash of a state, so that threads can fill different shards
-// without locks. Beside its words a state takes 12 bytes for the way back and, with the hash
-// table's room to grow, 7 to 14 bytes for finding it again.
+// The store is sharded by state hash, so that threads can fill different shards without locks. In
+// addition to its words, a state takes 12 bytes for the link to its predecessor and 7 to 14 bytes
+// in the hash table, including the table's spare capacity.
 #pragma once
 
 #include "common/model_checker/chunks.hpp"

@@ -1,7 +1,7 @@
-// A learner's program as a node, in two ways. In a run, each life of the node is a process of its
-// own, or one that says that it forgets at the end of a life (see README.md, Lives): a restart
-// knows only what the disk has kept. In a search, one process answers for every state that the node
-// may be in: see state_node.hpp.
+// Runs a learner's program as a node, in two modes. In a simulated run, each incarnation of the
+// node gets its own process, or reuses one that declares that it resets its state between
+// incarnations (see README.md, Lives). A restarted node therefore knows only what is on its disk.
+// In model checking, one process handles every state of the node: see state_node.hpp.
 #pragma once
 
 #include "common/core/node.hpp"

@@ -1,11 +1,13 @@
-// A learner's program as a node of a search. One process plays a seat for the whole search: it
-// gives its state with each answer, and is handed the state that the next event comes to.
+// A learner's program as a node for the model checker. One process serves a node for the whole
+// search. It returns its state with each reply and receives the state to which the next event
+// applies.
 //
-// Each different state is kept once and has a number. The node is that number: copied in no time,
-// and equal exactly when the states are. States are compared as JSON with its members in order.
+// Each distinct state is stored once and has a number. The node is that number, so it is cheap to
+// copy, and two nodes are equal exactly when their states are. States are compared as JSON with
+// sorted members.
 //
-// What the program keeps outside its state, a search mixes up. So a way that a search has found is
-// gone once more by processes that each live from a start to a crash (see confirm_path).
+// A search mixes up any data that the program keeps outside its state. Each counterexample is
+// therefore replayed with processes that each last from a start to a crash (see confirm_path).
 #pragma once
 
 #include "common/node_protocol/process_node.hpp"

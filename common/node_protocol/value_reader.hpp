@@ -1,6 +1,5 @@
-// Described values out of JSON, by the table of their type: the way back of
-// common/trace/value_text.hpp. What does not fit is named with its place and with what would be
-// right.
+// Reads described values from JSON, using the table of their type: the inverse of
+// common/trace/value_text.hpp. An error names the location of the mismatch and what was expected.
 #pragma once
 
 #include "common/core/any_value.hpp"

@@ -1,5 +1,5 @@
-// What the judges of many problems share: words for events, and when a run was calm. Included by
-// the files of properties only.
+// Helpers that the checkers of many problems share: event predicates, and tracking of when a run
+// was stable. Only the files that define properties include it.
 #pragma once
 
 #include "common/core/ordered.hpp"

@@ -1,13 +1,14 @@
-// What judges know of a run (who is up, who holds what) is kept once, by the clerk.
+// The MonitorRegistry keeps one shared copy of the state that checkers derive from a run, such as
+// which nodes are up and which node holds what.
 //
-// A fact and a judge's state are both plain structs. Each names the facts that it needs as its
-// first members, which are constant references, and has one or both of
-//   observe(const Event&)          those facts have seen the event
-//   observe_before(const Event&)   they have not yet; all of these are called first
+// Derived state and a checker's own state are both plain structs. Each declares the derived state
+// that it needs as its first members, which are const references, and has one or both of
+//   observe(const Event&)          called after that derived state has seen the event
+//   observe_before(const Event&)   called before it has; all of these calls come first
 //
 //   struct NobodyWaits {
 //     static constexpr std::array event_filter{EventKind::timer};  // optional; default: all
-//     const Stability& calm;
+//     const Stability& stability;
 //     Time asked_at{};
 //     Reason observe(const Event& event);
 //   };

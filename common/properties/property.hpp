@@ -1,14 +1,16 @@
-// What must hold, judged only by what can be seen from outside: messages, outputs, the clients'
-// history, crashes. Never by a node's fields, so that a learner's program is judged by the same
-// code as the reference.
+// A property is checked only against externally visible behavior: messages, outputs, the clients'
+// history, and crashes. It never reads a node's fields, so the same code checks a learner's program
+// and the reference.
 //
-// A property's state is a plain struct that names the facts it needs (monitors.hpp), with
-//   Reason observe(const Event&)   the reason, at the event that breaks it; or observe_before
-//   Reason finish(const RunEnd&)   optional; what was still owed at the end
-//   Duration waits_for() const     optional; its patience with what is owed now, 0 if nothing is. A
-//                                  run that ends sooner after its last fault has not judged it
-// A `sometimes` property turns this around: observe returns what was seen, once it is seen. It
-// stands beside the others so that none of them holds only because nothing happened.
+// A property's state is a plain struct that declares the derived state it needs (monitors.hpp) and
+// has these members:
+//   Reason observe(const Event&)   the reason, at the event that violates it; or observe_before
+//   Reason finish(const RunEnd&)   optional; the obligation that was still pending at the end
+//   Duration waits_for() const     optional; the time allowed for the pending obligation, or 0 if
+//                                  there is none. If a run ends sooner than that after its last
+//                                  fault, the property is not judged
+// A `sometimes` property inverts this: observe returns a description once the expected event
+// occurs. It accompanies the other properties so that none of them holds vacuously.
 #pragma once
 
 #include "common/core/rename.hpp"

@@ -1,5 +1,6 @@
-// A talk: participants say what lines of a scenario tell them to, so that one node under test meets
-// in ten messages what a cluster meets once in a thousand runs. `dsys help talks` has the form.
+// A scripted exchange: peers send what the lines of a scenario specify. In ten messages, one node
+// under test reaches a situation that a cluster reaches once in a thousand runs. `dsys help talks`
+// describes the syntax.
 #pragma once
 
 #include "common/formats/statements.hpp"

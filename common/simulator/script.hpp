@@ -1,4 +1,4 @@
-// A script under way.
+// The state of a running fault script.
 #pragma once
 
 #include "common/simulator/fault.hpp"

@@ -1,4 +1,4 @@
-// A node that says its lines of a talk, and otherwise does what it would have done.
+// A node that performs its lines of a scripted exchange and otherwise behaves as usual.
 #pragma once
 
 #include "common/core/node.hpp"

@@ -1,4 +1,4 @@
-// The learner's progress, as the verbs note it.
+// Records the learner's progress for the subcommands.
 #pragma once
 
 #include "common/problem/problem.hpp"

@@ -1,4 +1,4 @@
-// Values out of the notation in which traces print them: the way back of value_text.hpp.
+// Parses values in the notation that traces use: the inverse of value_text.hpp.
 //
 //   n1 put x 2 from=600ms tells   fields in their order, then by name; a truth may stand alone
 //   [(n1 put x 1) 3*(n2 get x)]   a list of structs, one of them three times

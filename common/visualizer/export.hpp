@@ -1,4 +1,4 @@
-// The forms in which a film leaves the program. In each, whatever a program has said stays text.
+// The output formats of a recording. Every format treats a program's output as plain text.
 #pragma once
 
 #include "common/formats/json.hpp"

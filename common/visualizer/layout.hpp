@@ -1,5 +1,6 @@
-// Where things stand in a picture of a film: a lane a node, a row a step, time downwards. Heights
-// are counted in rows, from 0; what has no row of its own stands between two.
+// The layout of a diagram of a recording: a lane per node and a row per step, with time running
+// downward. Heights are measured in rows, from 0. An event without its own row lies between two
+// rows.
 #pragma once
 
 #include "common/visualizer/recording.hpp"

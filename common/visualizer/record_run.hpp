@@ -1,4 +1,4 @@
-// Makes runs again before a camera, and chooses what their stories tell.
+// Repeats runs with a RunRecorder attached and selects the events of their stories.
 #pragma once
 
 #include "common/narration/flaw_story.hpp"

@@ -1,4 +1,5 @@
-// Records a film: the events as an observer, and the nodes' fields from within their seats.
+// Makes a Recording. It receives events as an observer and reads the nodes' fields by wrapping the
+// nodes in their slots.
 #pragma once
 
 #include "common/core/ordered.hpp"

@@ -1,4 +1,4 @@
-// The verbs on a real system, written once for every problem that has an engine.
+// The subcommands that run on a real system, shared by all problems that have an engine.
 #pragma once
 
 #include "apps/dsys/commands/break.hpp"

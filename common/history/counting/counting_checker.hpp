@@ -1,5 +1,5 @@
-// Histories that are judged by counting while they are read: what went in and what came out of a
-// set, a queue, a counter, a bank, a log. That asks for less than an order of all operations.
+// Checks a history while it is read by counting what went into and came out of a set, a queue, a
+// counter, a bank, or a log. This is a weaker requirement than an order of all operations.
 #pragma once
 
 #include "common/history/checker.hpp"

@@ -1,5 +1,5 @@
-// Histories that are judged by counting what went in and what came out. Operations that failed are
-// left out by the caller; one without an answer has an unknown outcome.
+// Checks histories by counting what went in and what came out. The caller omits failed operations.
+// An operation without a response has an unknown outcome.
 #pragma once
 
 #include "common/history/linearizability/models.hpp"

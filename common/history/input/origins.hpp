@@ -1,5 +1,5 @@
-// Judges know records and processes by numbers. This turns the numbers back into what the reader of
-// a verdict finds in the file: lines, or records where several share a line, and names.
+// Checkers identify records and processes by number. This maps the numbers back to what a user sees
+// in the file: line numbers (record numbers where records share a line) and process names.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// The times that records may have. Judges go by the order of the records alone, so a file whose
-// times tell another order, as logs of clients do that were joined, would get a wrong verdict.
+// The optional timestamps of records. Checkers use only the order of the records, so a file whose
+// timestamps imply another order, such as concatenated client logs, would get a wrong verdict.
 #pragma once
 
 #include "common/history/input/lines.hpp"

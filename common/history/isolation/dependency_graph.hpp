@@ -3,7 +3,7 @@
 // Besides transactions the graph has waypoints: vertices that stand for "all that came before" a
 // moment, or "any of those who wrote later". n transactions before m others are then n + m edges
 // instead of n * m. The edge into a waypoint says the kind; the edge out of it is `onward` and
-// costs nothing, so that a way through waypoints counts as the one edge that it stands for.
+// costs nothing, so that a path through waypoints counts as the one edge that it stands for.
 #pragma once
 
 #include <cstdint>

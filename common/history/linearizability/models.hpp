@@ -1,6 +1,6 @@
-// Sequential models of the objects whose histories are judged: a register with compare-and-set, a
-// text that grows, permits (a lock is one) and a queue. Values are small numbers that stand for
-// whatever the history holds; each object is one key of it.
+// Sequential models of the objects whose histories are checked: a register with compare-and-set, an
+// append-only string, a semaphore (a lock has one permit), and a queue. Values are small numbers
+// that represent the values in the history. Each object is one key of the history.
 #pragma once
 
 #include "common/history/linearizability/linearizability.hpp"

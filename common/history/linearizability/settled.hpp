@@ -1,5 +1,5 @@
-// What of a register's history is settled while more of it comes in: a judge that forgets it can
-// judge any length.
+// Finds the part of a register's history that later operations cannot affect. A checker that
+// discards this part can check a history of any length.
 //
 // Of a register whose writes all differ, each read tells which write it saw. So all operations on
 // one value come together in an order that explains the history. One value comes before another if

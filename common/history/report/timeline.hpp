@@ -1,6 +1,7 @@
-// A history as a picture: a row a process, a bar an operation, from its invocation to its
-// completion, and on the bars what the judge found: the order that explains their answers, what
-// cannot be placed, the edges of a cycle. One file, for any browser, that needs nothing else.
+// Draws a history with a row per process and a bar per operation, from invocation to completion.
+// The bars show the checker's findings: the order that explains the responses, the operations that
+// cannot be placed, and the edges of a cycle. The output is one self-contained file for any
+// browser.
 #pragma once
 
 #include "common/history/input/lines.hpp"

@@ -1,4 +1,4 @@
-// What the nodes hold at the end of a film, for a terminal.
+// Formats the state of each node at the end of a recording for a terminal.
 #pragma once
 
 #include "common/visualizer/recording.hpp"
