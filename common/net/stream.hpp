@@ -1,5 +1,5 @@
-// Connections that never wait: what is sent leaves when it can, and what has come is kept until
-// somebody takes it. All waiting is done in one place, their switchboard.
+// Non-blocking connections. Output is buffered until it can be sent, and input is buffered until it
+// is read. All waiting happens in one place, the Poller.
 #pragma once
 
 #include "common/core/time.hpp"
