@@ -1,6 +1,6 @@
-// Golden traces are documents: tests/<problem>/golden has them, each with its command on the first
-// line. Read them from top to bottom. DSYS_UPDATE_GOLDEN=1 rewrites them; understand the difference
-// before you do. Each preset compares with the same files, so they also hold that debug and release
+// Golden traces are documents. They are in tests/integration/golden, each with its command on the
+// first line. DSYS_UPDATE_GOLDEN=1 rewrites them; review the diff before you commit it. Every
+// preset compares with the same files, so the tests also check that optimized and unoptimized
 // builds of both compilers print the same bytes.
 #include "apps/dsys/problems.hpp"
 #include "common/core/hash.hpp"
