@@ -56,13 +56,13 @@ CLI::Option* add_to_app(CLI::App& app, const Option& option) {
 
 // CLI11 prints an option's exclusions in the order of their addresses. Listing them in the order
 // of the table keeps --help independent of the allocator.
-void order_exclusions(const CLI::App& app, CLI::Option& option) {
+void order_exclusions(CLI::App& app, CLI::Option& option) {
   const auto excluded = option.get_excludes();
   if (excluded.size() < 2) return;
   std::string text = option.get_type_name();
   text += text.empty() ? "Excludes:" : " Excludes:";
-  for (const CLI::Option* const other : app.get_options()) {
-    if (std::find(excluded.begin(), excluded.end(), other) == excluded.end()) continue;
+  for (CLI::Option* const other : app.get_options()) {
+    if (!excluded.contains(other)) continue;
     text += " " + other->get_name();
   }
   option.option_text(text);

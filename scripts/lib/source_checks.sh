@@ -25,15 +25,15 @@ step_tidy() {
   configure_for_clang_tools
   baseline=$(<scripts/dev/tidy_baseline)
   if [ -n "$full" ]; then
-    changed=$(cpp_files '*.cpp')
+    changed=/  # every unit includes some path
   elif git cat-file -e "$baseline^{commit}" 2>/dev/null; then
-    changed=$(git diff --name-only "$baseline" -- '*.cpp' '*.hpp')
+    changed=$(git diff --name-only "$baseline" -- '*.cpp' '*.hpp' | sed 's|[^/]*$||')
   else
     echo "check: this clone lacks commit $baseline (scripts/dev/tidy_baseline); run: git fetch --unshallow"
     return 1
   fi
   while read -r unit; do
-    if grep -qFf <(sed -n "s|^\(.*\)/[^/]*\$|/\1/|p" <<<"$changed") "$unit"; then units+=("$unit"); fi
+    if grep -qFf <(echo -n "$changed") "$unit"; then units+=("$unit"); fi
   done < <(translation_units)
   echo "check: clang-tidy reads ${#units[@]} of $(translation_units | wc -l) translation units"
   [ ${#units[@]} = 0 ] || printf '%s\n' "${units[@]}" | in_parallel clang-tidy-14 --quiet -p build/tidy

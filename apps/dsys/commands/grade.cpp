@@ -175,9 +175,10 @@ int grade_once(const problem::Problem& problem, const grading::GradeOptions& opt
   grading::Graded all = grading::graded_program(problem, options, program);
   if (is_built && grading::counts_as_progress(all, options)) note_grade(all);
   if (reports.json) terminal.line(grading::grade_json(all).dump());
-  if (!reports.json)
+  if (!reports.json) {
     grading::print_graded(all, options, program,
                           visualizer::ReportOutput(diagrams, terminal).terminal());
+  }
   terminal.finish();  // whatever becomes of the files
   if (diagrams.are_wanted()) diagrams.draw(grading::page_of_deductions(all), terminal);
   terminal.finish();

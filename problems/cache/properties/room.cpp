@@ -110,7 +110,7 @@ struct TheRightOneGoes {
     const CacheConfig* const config = ledgers.roles.cache(event.node);
     if (config == nullptr || config->capacity == 0) return std::nullopt;
     if (properties::is_crash(event)) all.erase(event.node);
-    Shadows& shadows = all.try_emplace(event.node, 1).first->second;
+    Shadows& shadows = all.try_emplace(event.node, 1U).first->second;
     const Ledger& ledger = value_at(ledgers.all, event.node);
     if (ledger.tenure > std::exchange(tenures[event.node], ledger.tenure)) forget(shadows);
     if (shadows.empty()) return std::nullopt;

@@ -99,9 +99,10 @@ void StoreAdapter::hear_changes(Time now) {
   }
   changes_->take([&](const JsonView& said) {
     const WatchResponse news = watch_response_in(etcd_.space(), said);
-    if (news.canceled)
+    if (news.canceled) {
       throw ExternalError(
           "etcd was compacted before the judges had seen its changes; run it again");
+    }
     for (const WatchEvent& change : news.events) witness_.see(change);
   });
   if (changes_->is_over()) changes_.reset();

@@ -38,7 +38,7 @@ TEST_CASE("plan: no evening is empty or too long, and the last ends with a whole
         CHECK(evening["minutes"] <= minutes);
       }
       const Json& last = plan["evenings"].back()["tasks"].back();
-      const std::string name = last["problem"].get<std::string>();
+      const auto name = last["problem"].get<std::string>();
       CHECK(last["command"] == "dsys " + name + " interview");
       CHECK(has(planned_commands(plan), "dsys " + name + " read"));
       CHECK_FALSE(has(plan["left_out"].dump(), '"' + name + '"'));
