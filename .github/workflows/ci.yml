@@ -25,8 +25,6 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0  # clang-tidy reads what changed since an earlier commit
       - run: git config --global --add safe.directory "$PWD" && bash .ci/run
 
   nightly:

@@ -11,32 +11,13 @@ step_lint() {
   scripts/dev/lint "$build/dsys"
 }
 
-# Compile commands for clang, without precompiled headers. Nothing is built.
-configure_for_clang_tools() {
+# clang-tidy reads every translation unit, with clang's compile commands and no precompiled headers.
+step_tidy() {
   cmake --preset sanitize -B build/tidy -DDSYS_SANITIZE=OFF -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON \
     -DCMAKE_DISABLE_FIND_PACKAGE_gRPC=ON >/dev/null
-}
-translation_units() { sed -n 's/^ *"file": "\(.*\/Unity\/.*\)".*/\1/p' build/tidy/compile_commands.json; }
-
-# Reading everything takes too long for each commit. So clang-tidy reads the translation units with a folder
-# that changed since the commit in scripts/dev/tidy_baseline. Record a later commit there once it has passed.
-step_tidy() {
-  local baseline changed unit units=()
-  configure_for_clang_tools
-  baseline=$(<scripts/dev/tidy_baseline)
-  if [ -n "$full" ]; then
-    changed=/  # every unit includes some path
-  elif git cat-file -e "$baseline^{commit}" 2>/dev/null; then
-    changed=$(git diff --name-only "$baseline" -- '*.cpp' '*.hpp' | sed 's|[^/]*$||')
-  else
-    echo "check: this clone lacks commit $baseline (scripts/dev/tidy_baseline); run: git fetch --unshallow"
-    return 1
-  fi
-  while read -r unit; do
-    if grep -qFf <(echo -n "$changed") "$unit"; then units+=("$unit"); fi
-  done < <(translation_units)
-  echo "check: clang-tidy reads ${#units[@]} of $(translation_units | wc -l) translation units"
-  [ ${#units[@]} = 0 ] || printf '%s\n' "${units[@]}" | in_parallel clang-tidy-14 --quiet -p build/tidy
+  sed -n 's/^ *"file": "\(.*\/Unity\/.*\)".*/\1/p' build/tidy/compile_commands.json >build/tidy/units.txt
+  echo "check: clang-tidy reads $(grep -c . build/tidy/units.txt) translation units"
+  in_parallel clang-tidy-14 --quiet -p build/tidy <build/tidy/units.txt
 }
 
 # Unity builds and precompiled headers hide a missing #include, so each file is also compiled by itself.
