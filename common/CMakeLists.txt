@@ -1,8 +1,8 @@
 # The first demo waits for these folders. They share a few translation units, because each unit repeats
 # the same template instantiations. The HOT units have what runs for every event or state.
 dsys_unit(setup COLD
-  os/*.cpp terminal/*.cpp fault_injection/*.cpp formats/json.cpp formats/statements.cpp
-  core/error.cpp core/numbers.cpp core/suggestion.cpp trace/notation.cpp trace/quotation.cpp
+  os/*.cpp terminal/*.cpp fault_injection/*.cpp formats/json.cpp formats/json_text.cpp
+  formats/statements.cpp core/error.cpp core/numbers.cpp core/suggestion.cpp trace/notation.cpp trace/quotation.cpp
   properties/flaw.cpp properties/metrics.cpp
   simulator/exchange.cpp simulator/fault.cpp simulator/random_fault.cpp simulator/step_text.cpp
   node_protocol/protocol_types.cpp node_protocol/state_fields.cpp

@@ -85,7 +85,7 @@ int command_of_problem(std::span<const PlannedProblem> problems, Args args) {
   return status;
 }
 
-// These verbs also stand alone. A folder of a program may have the name of a problem.
+// These subcommands also stand alone. A folder of a program may have the name of a problem.
 bool is_subcommand_of_problem(std::span<const PlannedProblem> problems, const Args& args) {
   if (args.size() < 2) return false;
   if (args[0] == "interview") return !args[1].starts_with('-');

@@ -56,7 +56,7 @@ struct EngineArgs {
   // Throws UsageError if the engines were left out of this program.
   static const EngineSubcommands& built_in(const EngineSubcommands* live);
 
-  // For a verb that knows virtual time only: throws UsageError if the words name an engine.
+  // For a subcommand that knows virtual time only: throws UsageError if the words name an engine.
   static void refuse(const problem::Problem& problem, const Args& args);
 };
 

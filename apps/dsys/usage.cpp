@@ -40,7 +40,8 @@ Reply inquire(const Commands& commands, Args args) {
   return {};
 }
 
-// All that the word after the path is compared with, but for what is no verb, such as --version.
+// All that the word after the path is compared with, but for what is no subcommand, such as
+// --version.
 Args words_tried_after(const Commands& commands, const Args& path) {
   Args args = path;
   args.insert(args.end(), {std::string(no_subcommand), "--help"});

@@ -186,7 +186,8 @@ using EffectMutator = void (*)(const Input& input, Effects& effects);
 // The node behind a crooked context.
 NodeFactory with_mutator(NodeFactory original, EffectMutator mutator);
 
-// A node behind a detour, which takes its messages apart on the way. A detour is a value with
+// A node behind an interceptor, which takes its messages apart on the way. An interceptor is a
+// value with
 //   bool arrives(Context<P>&, NodeId from, Message&)   may change what arrives; false: keeps it
 //   void on_effects(Effects&)                              may change what the node asks for
 template <Protocol P, typename Interceptor>

@@ -23,7 +23,8 @@ namespace dsys::engines {
 class LiveNode : public Node {
  public:
   // Takes what its connections have received, and sends, emits and notes as any handler does.
-  // Called whenever one may have something, and at least every 20 ms, unless the seat is paused.
+  // Called whenever one may have something, and at least every 20 ms, unless the node slot is
+  // paused.
   virtual void look(AnyContext& context) = 0;
 
   void on_start(AnyContext& /*context*/, std::span<const SharedValue> /*disk*/) override {}
@@ -40,8 +41,8 @@ struct EngineSettings {
   bool is_own() const { return endpoints.empty(); }
 };
 
-// The system of one run. It outlives the nodes, and its site outlives it. Its functions are called
-// in the order in which they stand here.
+// The system of one run. It outlives the nodes, and its RunResources outlive it. Its functions are
+// called in the order in which they stand here.
 class Deployment {
  public:
   Deployment() = default;
@@ -49,20 +50,21 @@ class Deployment {
   Deployment& operator=(const Deployment&) = delete;
   virtual ~Deployment() = default;
 
-  // For each seat that the cast fills from the implementation: here its configuration is seen, and
-  // may be changed. `given` has the reference, a flaw or a program.
+  // For each node slot that the topology fills from the implementation: here its configuration is
+  // seen, and may be changed. `given` has the reference, a flaw or a program.
   virtual NodeFactory configure(NodeId self, const Value& config, const Implementation& given) {
     return given.make(self, config);
   }
 
-  // For each seat of the cast: what makes the LiveNode that takes it; null: the seat stays as it
-  // is. Servers are added to the site by now; one whose seat is not in the cast gets its own.
+  // For each node slot of the topology: what makes the LiveNode that takes it; null: the node slot
+  // stays as it is. Servers are added to the RunResources by now; one whose node slot is not in the
+  // topology gets its own.
   virtual NodeFactory take(NodeId slot) = 0;
 
   // A sentence or two for the head of the story: who is who.
   virtual std::string who() const = 0;
 
-  // Starts the site's servers, and waits until they serve. Throws ExternalError.
+  // Starts the run's servers, and waits until they serve. Throws ExternalError.
   virtual void open() = 0;
 
   // The member that faults call `leader`.
@@ -110,7 +112,7 @@ struct Engine {
 
   // Changes a scenario to suit the system, such as its length; may be null.
   void (*fit)(simulator::Scenario& scenario, const EngineSettings& settings) = nullptr;
-  // All three outlive the venue.
+  // All three outlive the deployment.
   std::unique_ptr<Deployment> (*make_deployment)(net::RunResources& resources,
                                                  const EngineSettings& settings,
                                                  const simulator::Scenario& scenario) = nullptr;

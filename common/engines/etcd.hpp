@@ -62,10 +62,10 @@ class EtcdCall {
 
 class Etcd {
  public:
-  // A single server of our own is that seat's; several are e1, e2, ...
+  // A single server of our own is that node slot's; several are e1, e2, ...
   Etcd(net::RunResources& resources, const EngineSettings& settings, NodeId slot);
 
-  // For a venue.
+  // For a deployment.
   std::string who() const;
   void open();
   std::optional<NodeId> leader() const { return leader_; }

@@ -13,7 +13,7 @@ namespace dsys::engines {
 struct RunInfo {
   properties::RunStart run_start;
   std::string who;
-  std::vector<NodeId> servers;  // the seats that are processes
+  std::vector<NodeId> servers;  // the node slots that are processes
   std::string metrics_url;      // empty: none are served
 };
 

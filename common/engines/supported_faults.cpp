@@ -89,7 +89,7 @@ bool SupportedFaults::is_real(const std::string& name) const {
   return name == "*" || is_member(name) || std::count(slots.begin(), slots.end(), name) > 0;
 }
 
-// Random faults strike the nodes under test, whose seats the system may have taken.
+// Random faults strike the nodes under test, whose node slots the system may have taken.
 bool SupportedFaults::may_be_drawn() const {
   return std::any_of(slots.begin(), slots.end(),
                      [](const std::string& name) { return is_under_test(*parse_node_id(name)); });

@@ -13,7 +13,7 @@ struct SupportedFaults {
   std::string_view system;             // its title
   std::vector<std::string> slots{};    // by which nodes talk to it
   std::vector<std::string> members{};  // that no node talks to by their names
-  std::vector<std::string> peers{};    // seats that talk to each other past the world's network
+  std::vector<std::string> peers{};  // node slots that talk to each other past the world's network
 
   // Throws UsageError for what the user asks in vain. Of the scenario's own steps a power loss
   // becomes a crash, and others go.

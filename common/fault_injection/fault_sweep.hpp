@@ -93,12 +93,12 @@ bool can_inject(FaultType fault_type, const InjectionPoint& point,
 InjectedFault injected_fault_at(const InjectionPoint& point, FaultType fault_type,
                                 const FaultDurations& fault_durations);
 
-// All of these kinds at all places, mishap by mishap, each in the order of the run.
+// All of these kinds at all places, fault type by fault type, each in the order of the run.
 std::vector<InjectedFault> injected_faults(std::span<const InjectionPoint> injection_points,
                                            std::span<const FaultType> fault_types,
                                            const FaultDurations& fault_durations);
 
-// So many of each mishap; all if there are no more. What happens once is not left out for what
+// So many of each fault type; all if there are no more. What happens once is not left out for what
 // happens all the time: each kind of moment has its share, spread evenly over the run.
 std::vector<InjectedFault> spread(const std::vector<InjectedFault>& all, std::size_t most);
 

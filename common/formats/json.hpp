@@ -14,8 +14,8 @@
 // or element that does not exist, throws JsonError. Adding to an array or object invalidates
 // references to its contents.
 //
-// The class is not a template, and only json.cpp includes nlohmann/json, because that library costs
-// seconds of compile time in each translation unit.
+// The class is not a template, and only json_text.cpp includes nlohmann/json, because that library
+// costs seconds of compile time in each translation unit.
 #pragma once
 
 #include <compare>

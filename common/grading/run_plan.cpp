@@ -21,7 +21,7 @@ void add_new(Values& values, const Value& value) {
   if (!contains(values, value)) values.push_back(value);
 }
 
-// So many runs of a drill; fewer of a program that makes a long run of what is short.
+// So many runs of a fault sweep; fewer of a program that makes a long run of what is short.
 std::size_t affordable(std::size_t wanted, const properties::RunResult& first) {
   constexpr std::uint64_t events_of_run = 1000;
   constexpr std::size_t runs_min = 3;

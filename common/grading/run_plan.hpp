@@ -53,7 +53,7 @@ class RunPlan {
   std::vector<std::string_view> scenarios_;
   std::vector<std::string_view> swept_;
   std::vector<std::string_view> searches_;
-  std::vector<problem::FaultSweep> singles_;  // each with one mishap
+  std::vector<problem::FaultSweep> singles_;  // each with one fault type
   std::vector<problem::FaultSweep> paired_;
 };
 

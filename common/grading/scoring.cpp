@@ -174,8 +174,8 @@ class Examiner {
            asks_for(*check_, run, property.id);
   }
 
-  // In the runs without a misfortune. Where there are scenarios, they show enough: a drill about an
-  // answer may elect nobody.
+  // In the runs without an injected fault. Where there are scenarios, they show enough: a fault
+  // sweep about an answer may elect nobody.
   void look_for_witnesses() {
     for (const std::string_view witness : check_->witnesses) {
       for (const auto scenario : check_->scenarios) look_for(scenario, RunKind::scenario, witness);

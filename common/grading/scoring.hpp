@@ -39,7 +39,7 @@ struct Deduction {
   RunKind run = RunKind::scenario;
   std::string_view scenario;  // or exploration
   std::uint64_t seed = 1;
-  std::optional<fault_injection::InjectedFault> injected_fault{};  // of a drill
+  std::optional<fault_injection::InjectedFault> injected_fault{};  // of a fault sweep
   std::vector<std::string> counterexample{};                       // of a search: its steps
   properties::Verdict verdict;                    // broken, not_seen: of that property
   std::optional<properties::RunFailure> failure;  // failed
@@ -93,7 +93,7 @@ struct GradedRun {
   std::vector<std::string_view> properties{};
   bool finds_injection_points = false;
   std::optional<fault_injection::InjectedFault> injected_fault{};
-  const problem::FaultSweep* sweep = nullptr;  // that the misfortune comes from
+  const problem::FaultSweep* sweep = nullptr;  // that the injected fault comes from
 
   properties::RunOptions options() const;
 };

@@ -87,7 +87,7 @@ struct HistoryModel {
   bool reads_sets = false;  // such a read need not tell its key before it ends
 };
 
-// All of it outlives the judge.
+// All of it outlives the checker.
 struct CheckerContext {
   const HistoryModel& model;
   const HistoryOptions& options;
@@ -99,10 +99,10 @@ std::span<const HistoryModel> history_models();
 // Throws UsageError.
 const HistoryModel& model_named(std::string_view name);
 
-// The judge of a register, a map, a lock or a queue: whether the history is linearizable.
+// The checker of a register, a map, a lock or a queue: whether the history is linearizable.
 std::unique_ptr<HistoryChecker> object_checker(const CheckerContext& setting);
 
-// The judge of transactions: which isolation levels the history rules out.
+// The checker of transactions: which isolation levels the history rules out.
 std::unique_ptr<HistoryChecker> transaction_checker(const CheckerContext& setting);
 
 }  // namespace dsys::history

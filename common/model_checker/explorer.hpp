@@ -347,7 +347,7 @@ class Explorer {
   std::string asymmetry_;
   std::vector<Renaming> renamings_;
   std::vector<std::uint32_t> one_after_other_;  // the number of two renamings in a row
-  std::vector<std::uint32_t> renamed_slots_;    // by renaming, then seat
+  std::vector<std::uint32_t> renamed_slots_;    // by renaming, then node slot
   std::vector<std::uint32_t> renamed_node_states_;
   std::vector<std::uint32_t> renamed_envelopes_;
   std::vector<std::uint32_t> renamed_monitors_;

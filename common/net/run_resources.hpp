@@ -39,7 +39,7 @@ class RunResources {
   void need_room(std::uintmax_t megabytes);  // throws ExternalError
   Address take_address();                    // of the loopback interface, for a server
 
-  // The process that is killed, started again and paused with this seat of the world.
+  // The process that is killed, started again and paused with this node slot of the world.
   void add_server(NodeId slot, const std::vector<std::string>& words);
   std::map<NodeId, ServerProcess>& servers() { return servers_; }
   void start_servers();

@@ -55,8 +55,8 @@ class NodeSession {
   bool renews_ = false;
 };
 
-// Makes nodes that are played by a program. The names of all of them gather while the cast of one
-// run is made; the programs start only after that. So: one of these for each run.
+// Makes nodes that are played by a program. The names of all of them gather while the topology of
+// one run is made; the programs start only after that. So: one of these for each run.
 Implementation process_implementation(std::shared_ptr<const NodeProgram> node_program,
                                       const ProtocolTypes& protocol);
 

@@ -35,7 +35,7 @@ namespace dsys::problem {
 struct TopologySyntax;
 
 // Another way to do the same, such as a saga in place of two-phase commit. An option of the
-// problem's own names it, for each verb that runs something.
+// problem's own names it, for each subcommand that runs something.
 struct Alternative {
   std::string_view name;                   // 3pc
   std::string_view title;                  // three-phase commit
@@ -100,7 +100,7 @@ struct Explored {
       asymmetry{};  // why symmetric nodes were told apart; empty: they were not, or none are
 };
 
-// An option of a verb of a problem's own.
+// An option of a subcommand of a problem's own.
 struct CustomOption {
   std::string_view flag;   // --virtual-nodes; FILE is a word that stands alone
   std::string_view value;  // N; empty: it takes none, and is given or not
@@ -116,7 +116,7 @@ std::vector<std::string> all_values(const CustomValues& values, std::string_view
 std::string last_value(const CustomValues& values, std::string_view name,
                        std::string_view otherwise);
 
-// A verb that only this problem has, beside those of all.
+// A subcommand that only this problem has, beside those of all.
 struct CustomSubcommand {
   std::string_view name;
   std::string_view summary;
@@ -148,7 +148,7 @@ struct Problem {
   std::unique_ptr<properties::Summary> (*make_final_state)() =
       nullptr;  // if a run can be told in a few words
   std::unique_ptr<properties::Summary> (*make_metrics)() = nullptr;  // as Prometheus reads them
-  bool demo_is_a_run = false;  // `own_demo` is for the name alone; the verb runs a scenario
+  bool demo_is_a_run = false;  // `own_demo` is for the name alone; the subcommand runs a scenario
   // A demo that is no run of nodes, such as the picture of a hash ring: shown when no scenario is
   // named.
   std::optional<CustomSubcommand> own_demo{};

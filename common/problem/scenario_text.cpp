@@ -117,7 +117,7 @@ void check_takes_part(NodeId node, const Statement& line, const simulator::Topol
       fmt::format("there is no node {}; one of {}", to_string(node), fmt::join(names, ", ")));
 }
 
-// Makes the cast of a paragraph, for one run.
+// Makes the topology of a paragraph, for one run.
 class TopologyReader {
  public:
   TopologyReader(const TopologySyntax& topology_syntax, const Implementation& implementation,
@@ -390,7 +390,7 @@ ScenarioSet scenarios_among(const Problem& problem, const std::vector<Statement>
 
 void check_written(const Problem& problem, const simulator::Scenario& scenario) {
   const auto lines = below_head(*scenario.source);
-  // First: with a misspelt line somebody is missing from the cast.
+  // First: with a misspelt line somebody is missing from the topology.
   for (const Statement& line : lines) {
     if (is_step(problem, line)) line.blamed_for([&] { check_begins_step(problem, line.word); });
   }

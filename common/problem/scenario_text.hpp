@@ -21,7 +21,7 @@ struct ScenarioSet {
 ScenarioSet read_scenarios(const Problem& problem, std::string_view file, std::string_view text);
 ScenarioSet scenarios_among(const Problem& problem, const std::vector<Statement>& statements);
 
-// Whether its cast can be made, and its script names only what there is.
+// Whether its topology can be made, and its script names only what there is.
 void check_written(const Problem& problem, const simulator::Scenario& scenario);
 void check_written(const Problem& problem, const model_checker::Exploration& exploration);
 

@@ -47,12 +47,12 @@ struct FlawRow {
   std::string_view exploration{};
   std::string_view part{};
   // What is replaced, most often one of these: rules, with one of them swapped; effects that are
-  // bent; or a detour that takes the node's messages apart.
+  // bent; or an interceptor that takes the node's messages apart.
   const Rules* rules = nullptr;
   EffectMutator mutator = nullptr;
   NodeFactory (*interceptor)(NodeFactory node) = nullptr;
   int decisions = 1;  // that it gets wrong: more than one where one mistake shows in several
-  // The nodes that have the bend or the detour: those whose names begin with this.
+  // The nodes that have the mutator or the interceptor: those whose names begin with this.
   char letter = 'n';
 };
 
@@ -117,10 +117,10 @@ void drop_set(Effects& effects) {
 
 // --- Mistakes that several problems have ---
 
-// A bend: what should come after the sync comes before it.
+// An effect mutator: what should come after the sync comes before it.
 void sync_last(const Input& input, Effects& effects);
 
-// A detour: once it has started, the node is told the date when it asks what time it is.
+// An interceptor: once it has started, the node is told the date when it asks what time it is.
 NodeFactory by_the_date(NodeFactory node);
 
 // --- Nodes out of rules ---
@@ -135,7 +135,8 @@ Implementation implementation_of(NodeMaker<Config, Rules> make, const Rules& rul
       [make, &rules](NodeId self, const Config& config) { return make(self, config, rules); });
 }
 
-// The implementation in which the nodes with this letter have a bend or a detour, or neither.
+// The implementation in which the nodes with this letter have an effect mutator or an interceptor,
+// or neither.
 Implementation with_wrappers(Implementation original, char letter, EffectMutator mutator,
                              NodeFactory (*interceptor)(NodeFactory node));
 

@@ -42,7 +42,7 @@ struct RunEnd {
   bool exhausted = false;  // it would not have ended by itself: a storm
 };
 
-// Whether a search may carry a judge and its facts along: they are copied, compared and renamed.
+// Whether a search may carry a checker and its facts along: they are copied, compared and renamed.
 enum class Searched : bool { no, yes };
 
 // When an event is shown: before the facts have seen it, or after.
@@ -50,7 +50,7 @@ enum class Phase : std::uint8_t { before, after };
 
 class MonitorRegistry;
 
-// A fact or a judge's state, whatever its type.
+// A fact or a checker's state, whatever its type.
 class Monitor {
  public:
   struct Interest {
@@ -69,7 +69,8 @@ class Monitor {
   virtual Reason finish(const RunEnd& /*run_end*/) { return std::nullopt; }
   virtual Duration waits_for() const { return {}; }
 
-  // For a search; false from one that cannot do it. The other clerk has its facts already.
+  // For a search; false from one that cannot do it. The other monitor registry has its facts
+  // already.
   virtual bool copy_to(MonitorRegistry& /*other*/) const { return false; }
   virtual bool rename(const Renaming& /*names*/) { return false; }
   virtual void encode_to(std::string& /*out*/) const {}

@@ -40,13 +40,14 @@ struct PropertyText {
   std::string_view source;    // the paper's section, or the system's page
 };
 
-// A property before a run: its text, and what gives a clerk its state, as the last entry.
+// A property before a run: its text, and what gives a monitor registry its state, as the last
+// entry.
 struct Property {
   PropertyText text;
   std::function<void(MonitorRegistry&)> enter;
 };
 
-// One property alone, with a clerk of its own who keeps just the facts that it names.
+// One property alone, with a monitor registry of its own that keeps just the facts that it names.
 class Checker {
  public:
   Checker() = default;
@@ -55,12 +56,12 @@ class Checker {
   Reason observe(const Event& event);
   Reason finish(const RunEnd& run_end);
 
-  // A judge in the same state, and that state as bytes, equal exactly for equal states. Null from
+  // A checker in the same state, and that state as bytes, equal exactly for equal states. Null from
   // one that no search carries along.
   std::unique_ptr<Checker> clone() const;
   void encode_to(std::string& out) const;
 
-  // The judge as it would be if some nodes had each other's names. Null if its state is not seen.
+  // The checker as it would be if some nodes had each other's names. Null if its state is not seen.
   std::unique_ptr<Checker> renamed(const Renaming& names) const;
 
  private:

@@ -13,8 +13,8 @@
 
 namespace dsys::study {
 
-// Notes something about a problem. Nothing that goes wrong here makes a verb fail: it is told on
-// standard error.
+// Notes something about a problem. Nothing that goes wrong here makes a subcommand fail: it is told
+// on standard error.
 void note_progress(std::string_view problem,
                    const std::function<void(study::ProblemProgress&)>& change);
 

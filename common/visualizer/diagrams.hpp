@@ -37,12 +37,12 @@ struct DiagramOptions {
   // The page has all sights, the other forms the first run of the first.
   void draw(const visualizer::Page& page, terminal::Terminal& terminal) const;
 
-  // The same of a verb's one sight. Gives the exit status of its run.
+  // The same of a subcommand's one run. Gives the exit status of its run.
   int draw(const problem::Problem& problem, visualizer::RunView view,
            terminal::Terminal& terminal) const;
 };
 
-// Where a verb's own words go: nowhere, if a diagram is printed in their place.
+// Where a subcommand's own words go: nowhere, if a diagram is printed in their place.
 class ReportOutput {
  public:
   ReportOutput(const DiagramOptions& diagrams, terminal::Terminal& terminal);

@@ -16,7 +16,7 @@ Json page_json(const Page& page, const Json& game = Json());
 // One file that needs nothing else.
 std::string html_of(const Page& page, const Json& game = Json());
 
-// The part of a film that is drawn.
+// The part of a recording that is drawn.
 struct Diagram {
   std::string_view title;
   std::string_view premise{};

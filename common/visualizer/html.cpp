@@ -1,4 +1,4 @@
-// The page: its files, and the album as JSON. Lists stand for structs where there are many of them;
+// The page: its files, and its runs as JSON. Lists stand for structs where there are many of them;
 // page.js names their parts in the same order.
 #include "common/core/embedded.hpp"
 #include "common/core/ordered.hpp"
@@ -142,7 +142,7 @@ Json page_json(const Page& page, const Json& game) {
           {"game", game}};
 }
 
-// A {{NAME}} in page.html is the album, or the file of that name.
+// A {{NAME}} in page.html is the runs as JSON, or the file of that name.
 std::string html_of(const Page& page, const Json& game) {
   std::string out;
   std::string_view rest = text_of(embedded_files, "page.html");

@@ -205,7 +205,7 @@ problem::RunRequest by_reference(problem::RunRequest request) {
   return request;
 }
 
-// The reference's film opens where it first differs.
+// The reference's recording opens where it first differs.
 void mark_divergence(const Recording& other, Recording& reference) {
   const auto [own, theirs] = std::mismatch(
       reference.frames.begin(), reference.frames.end(), other.frames.begin(), other.frames.end(),

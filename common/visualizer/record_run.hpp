@@ -28,7 +28,7 @@ std::vector<Recording> recordings_of_path(const problem::Problem& problem,
 RunView view_of_flaw(const problem::Problem& problem, const properties::Flaw& flaw,
                      const narration::FlawStory& told);
 
-// A game before a camera.
+// A game that is recorded.
 class RecordedGame {
  public:
   // Throws what a Game throws.

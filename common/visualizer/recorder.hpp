@@ -23,14 +23,14 @@ class RunRecorder final : public Observer {
  public:
   explicit RunRecorder(narration::Phrases phrases) : phrases_(std::move(phrases)) {}
 
-  // The same nodes, each inspected after each handler. They must not outlive the camera.
+  // The same nodes, each inspected after each handler. They must not outlive the recorder.
   simulator::MakeTopology watching(simulator::MakeTopology topology);
   void inspect(NodeId id, const Node& node);
 
   void observe(const Event& event) override;
   void tell_last(bool is_told);  // whether the story has the event that was just observed
 
-  // The camera is then ready for another run.
+  // The recorder is then ready for another run.
   Recording take();
 
   const narration::Phrases& phrases() const { return phrases_; }

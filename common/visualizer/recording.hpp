@@ -13,7 +13,7 @@
 
 namespace dsys::visualizer {
 
-// An event. Frames name each other by their places in the film.
+// An event. Frames name each other by their places in the recording.
 struct Frame {
   trace::Entry entry;
   std::string sentence{};

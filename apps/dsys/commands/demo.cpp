@@ -251,7 +251,7 @@ class Showing final : public Observer {
 
 // --- The command line ---
 
-// Whether the command line has the word `demo`, or no verb at all.
+// Whether the command line has the word `demo`, or no subcommand at all.
 enum class DemoSubcommand : bool { implied, named };
 
 // Whether the problem's own demo is meant, and no run of a scenario.

@@ -80,7 +80,7 @@ std::string check_footer() {
   return text + record_help;
 }
 
-// With the options that both verbs have.
+// With the options that both subcommands have.
 void parse_with_file(OptionParser& parser, const std::string& command, const Args& args,
                      history::HistoryOptions& options) {
   std::string memory = std::to_string(default_memory_limit());

@@ -15,7 +15,7 @@
 
 namespace dsys::engines {
 
-// By then the site is gone, with its servers and its folder.
+// By then the RunResources are gone, with their servers and folder.
 int status_of(const std::function<int()>& subcommand) {
   try {
     return subcommand();

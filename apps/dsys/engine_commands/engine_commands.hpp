@@ -21,7 +21,7 @@ int break_flaw(const Catalog& catalog, const cli::BreakOptions& options,
                terminal::Terminal& terminal);
 int list(const Catalog& catalog, bool json, terminal::Terminal& terminal);
 
-// Calls a verb. What ends it early, a failure of the system or a signal, is said in one line.
+// Calls a subcommand. What ends it early, a failure of the system or a signal, is said in one line.
 int status_of(const std::function<int()>& subcommand);
 
 // As the command line calls them.

@@ -18,7 +18,7 @@ namespace dsys::history {
 
 class Pairing {
  public:
-  // `drawing` hears all that the judge does, if there is one.
+  // `drawing` hears all that the checker does, if there is one.
   Pairing(const CheckerContext& setting, RecordReader& reader, HistoryChecker& checker,
           HistoryDrawing* drawing);
 

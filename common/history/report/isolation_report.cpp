@@ -1,4 +1,4 @@
-// Histories of transactions: the judge, and what it finds in words and as JSON.
+// Histories of transactions: the checker, and what it finds in words and as JSON.
 #include "common/core/exit_status.hpp"
 #include "common/formats/json.hpp"
 #include "common/history/input/transaction_reader.hpp"

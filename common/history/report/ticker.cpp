@@ -43,7 +43,7 @@ void Ticker::show_until_stopped() {
                           (std::chrono::steady_clock::now() - begin) / 1s));
     }
   } catch (const std::bad_alloc&) {
-    // The judge has taken all that there is, and tells the user if it needs more.
+    // The checker has taken all that there is, and tells the user if it needs more.
   }
 }
 

@@ -13,7 +13,7 @@
 
 namespace dsys::history {
 
-// What a judge found. Operations are named by the records that invoke them.
+// What a checker found. Operations are named by the records that invoke them.
 struct HistoryMarks {
   struct Edge {
     std::uint64_t from = 0;

@@ -24,7 +24,7 @@ struct Action {
 };
 using Actions = std::vector<Action>;
 
-// What a film has of one move.
+// What a recording has of one move.
 struct Take {
   const Recording& recording;
   Time time;

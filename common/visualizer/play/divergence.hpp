@@ -14,11 +14,11 @@ namespace dsys::visualizer {
 enum class Compared : std::uint8_t { messages, actions, everything };
 
 struct Divergence {
-  std::size_t frame = 0;  // of the first film
+  std::size_t frame = 0;  // of the first recording
   std::string sentence;   // "n1 commits up to index 2; the reference would not"
 };
 
-// Within one move of two films of ways; 0 is the opening.
+// Within one move of two recordings of ways; 0 is the opening.
 std::optional<Divergence> divergence_in(const Recording& own, const Recording& reference,
                                         std::size_t move, Compared compared);
 
