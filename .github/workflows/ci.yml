@@ -38,7 +38,7 @@ jobs:
       fail-fast: false
       matrix:
         names:
-          - format rules test lint compatibility install template
+          - format rules test slow lint compatibility install template
           - tidy standalone analyze newer
           - sanitize bytes fuzz
           - engines

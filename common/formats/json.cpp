@@ -1,6 +1,8 @@
 // The Json value. json_text.cpp converts it from and to text.
 #include "common/formats/json.hpp"
 
+#include "common/core/error.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,6 +1,10 @@
 // Output files that a command-line option names.
 #pragma once
 
+#include <string>
+#include <string_view>
+#include <vector>
+
 namespace dsys::terminal {
 
 struct NamedFile {

@@ -18,6 +18,13 @@ step_test() {
   scripts/test
 }
 
+# The integration tests that scripts/test leaves out.
+step_slow() {
+  need_program
+  build_targets grade_command_tests
+  run_tests "$build" -L '^(visualizer|stories|grade_command)$'
+}
+
 step_compatibility() {
   need_program
   tests/compatibility/check "$build/dsys"

@@ -22,7 +22,7 @@ step_tidy() {
 
 # Unity builds and precompiled headers hide a missing #include, so each file is also compiled by itself.
 standalone_flags=(-std=c++20 -I. -DFMT_SHARED '-DDSYS_SOURCE=""' '-DDSYS_PROGRAM=""' '-DDSYS_REPORTS=""')
-standalone_files() { cpp_files "$@" ':!apps/dsys-grpc/call.cpp' ':!tests/fuzz' ':!tests/grading'; }
+standalone_files() { cpp_files "$@" ':!apps/dsys-grpc/call.cpp' ':!tests/fuzz' ':!tests/grading' ':!scripts'; }
 step_standalone() {
   need_program  # for the header that CMake generates for cmark-gfm
   standalone_files '*.cpp' | in_parallel clang++-14 -fsyntax-only "${standalone_flags[@]}" -I"$build/cmark"

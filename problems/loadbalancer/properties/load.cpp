@@ -1,5 +1,6 @@
 // LB-S6, LB-Q1, LB-Q2 and LB-Q5: what policies that look at loads come to, and many balancers.
 #include "common/core/ordered.hpp"
+#include "problems/loadbalancer/policies.hpp"
 #include "problems/loadbalancer/properties/checkers.hpp"
 
 #include <fmt/format.h>

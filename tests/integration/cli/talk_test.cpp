@@ -1,5 +1,6 @@
 // Scenarios in which those around a node say what their lines tell them.
 #include "common/core/text.hpp"
+#include "common/formats/statements.hpp"
 #include "common/terminal/text_width.hpp"
 #include "tests/support/program.hpp"
 

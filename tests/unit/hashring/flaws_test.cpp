@@ -2,6 +2,8 @@
 
 #include "tests/support/standard.hpp"
 
+#include <doctest/doctest.h>
+
 #include <algorithm>
 #include <string>
 

@@ -5,6 +5,8 @@
 #include "tests/support/sanitized.hpp"
 #include "tests/support/standard.hpp"
 
+#include <doctest/doctest.h>
+
 #include <string>
 #include <variant>
 

@@ -3,6 +3,8 @@
 
 #include "tests/support/standard.hpp"
 
+#include <doctest/doctest.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <string>

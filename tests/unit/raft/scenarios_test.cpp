@@ -4,6 +4,8 @@
 #include "tests/support/sanitized.hpp"
 #include "tests/support/standard.hpp"
 
+#include <doctest/doctest.h>
+
 #include <cstdint>
 #include <string>
 #include <string_view>

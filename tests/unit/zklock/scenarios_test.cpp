@@ -4,6 +4,8 @@
 #include "problems/zklock/harness/participants.hpp"
 #include "tests/support/standard.hpp"
 
+#include <doctest/doctest.h>
+
 #include <fmt/format.h>
 
 #include <cstdint>
