@@ -169,6 +169,7 @@ step_template() {
     scripts/test tickets
     scripts/dsys tickets demo
     scripts/dsys lb play --help  # the program asks the script for a problem, and then for a part
+    scripts/dsys tickets grade --help
     run_tests build/default -R '^(readme/problems/tickets/|solutions/tickets/python)'
   )
 }
